@@ -451,6 +451,7 @@
       - dang-ky/EM
       - giao-uoc/ca-nam
       - bao-cao-6-thang/BA blank
+      - bao-cao-6-thang/CA blank
       - ke-hoach-kiem-tra-phong-trao/kt-1
       - bien-ban-kiem-tra-phong-trao/kt-1
       - bao-cao-nam/CA
@@ -630,6 +631,7 @@
       - /v1/refused/$position refusal
       - /v1/timeline?unit=EM&most=5
       - /v1/timeline/$position report
+      - /v1/timeline?unit=EM&type=thidua.ballots.proposal-recorded.v1
       - /v1/typing-errors?subject=SYT/K1/2024
       - /v1/units
       - /v1/units/CA
@@ -638,4 +640,4 @@
       - /thong-ke
       - /tim?q="đội cấp cứu"
       - /cum/SYT/K1
-  - print: [quyet-dinh/giay-khen blank]
+  - print: [quyet-dinh/giay-khen blank, quyet-dinh/giay-khen]

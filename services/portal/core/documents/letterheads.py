@@ -13,6 +13,7 @@ from services.reporting.projections.registry.letterheads import letterhead
 from thidua.deciding._same_name import is_same_name
 
 if TYPE_CHECKING:
+    from services.portal.core.documents.details import Details
     from services.portal.core.documents.document_data import DocumentData
 
 
@@ -86,6 +87,11 @@ def complete_number(number: str, ending: str) -> str:
     return number if "/" in number else f"{number}/{ending}"
 
 
+def signing_day(details: Details) -> date | None:
+    """Ask for the day on which a document is signed."""
+    return details.day("ngay", "Ngày ký")
+
+
 def _letterhead(
     data: DocumentData,
     names: tuple[str, str],
@@ -99,7 +105,7 @@ def _letterhead(
     return Letterhead(
         *names,
         f"Số: {complete_number(number, ending)}",
-        place=place_and_date(place, day or data.details.day("ngay", "Ngày ký")),
+        place=place_and_date(place, day or signing_day(data.details)),
     )
 
 

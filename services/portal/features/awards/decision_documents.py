@@ -18,6 +18,7 @@ from services.portal.core.documents.blocks import (
 )
 from services.portal.core.documents.body import assemble_document, list_with_introduction
 from services.portal.core.documents.decisions import closing_articles, reward_clause
+from services.portal.core.documents.letterheads import signing_day
 from services.portal.core.documents.meetings import cite_minutes
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signers import signer_title_for_organisation
@@ -66,6 +67,8 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     awards = _awards_by_decision(data)[data.about]
     code = awards[0].award
     data = data.as_of_date(awards[0].decided_on or awards[-1].proposed)
+    if not awards[0].decided_on:
+        data = _as_of_typed_date(data)
     title, issuer = data.formatter.title_or_office_name(code), data.other_awarding_body(code)
     due = _reward_due(data, code)
     # A regulation without an amount has the multiple 0, which says nothing about what the law grants.
@@ -142,8 +145,16 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     )
 
 
+def _as_of_typed_date(data: DocumentData) -> DocumentData:
+    """Move a draft forward to its typed date of signing, which decides the salary and the law."""
+    typed = signing_day(data.details)
+    if typed and typed > data.document_date:
+        return data.as_of_date(typed)
+    return data
+
+
 def _salary_notices(data: DocumentData) -> Iterator[DraftingInstruction]:
-    """Warn of a salary that is not recorded, or that began after the proposal, whose date gives the draft's amounts."""
+    """Warn of a salary that is not recorded, or that began after the date that gives the draft's amounts."""
     recorded = _salaries(data)
     today = local_day(data.latest_entry_time)
     missing = unrecorded_salary(recorded, data.document_date) or unrecorded_salary(recorded, today)

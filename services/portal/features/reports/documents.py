@@ -23,6 +23,7 @@ from services.portal.features.movement.report_sentences import (
     describe_shortcomings,
     recorded_or_typed,
 )
+from services.portal.features.reports.earlier_results import result_until
 from services.portal.features.reports.figures import PAPER_REPORT_SUMMARY, figure_name
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.scoring.score_queries import list_reports
@@ -155,14 +156,10 @@ def target_results(data: DocumentData, until: date) -> list[Block]:
         if target.of and data.about not in target.of:
             continue
         asked = data.format_target(target)
-        own = [
-            item
-            for item in target.results
-            if item.unit == data.about and item.as_of <= until.isoformat()
-        ]
-        reached = _format_result(data, target, own[-1]) if own else NOTHING
+        own = result_until(data, target, until)
+        reached = _format_result(data, target, own) if own else NOTHING
         short = "đang thực hiện" if target.ahead else "chưa đạt"
-        is_met = own and meets_target(own[-1].counted, data.target_value(target), target.sense)
+        is_met = own and meets_target(own.counted, data.target_value(target), target.sense)
         met = ("đạt" if is_met else short) if own else "chưa có số liệu"
         rows.append((f"{place}", target.name_vi, asked, reached, met))
     columns = (

@@ -291,11 +291,15 @@ class _MinutesBodyBuilder:
         if ballot.participants is None:
             return ""
         clause = f"; đã tham gia: {ballot.participants}"
-        if ballot.mode != "paper":
-            return clause
-        if ballot.written:
-            return f"{clause} (tính theo số phiếu phát ra, kể cả ý kiến bằng văn bản)"
-        return f"{clause} (tính theo số phiếu phát ra)"
+        if ballot.mode == "paper" and ballot.written:
+            clause += " (tính theo số phiếu phát ra, kể cả ý kiến bằng văn bản)"
+        elif ballot.mode == "paper":
+            clause += " (tính theo số phiếu phát ra)"
+        # The quorum counts the units that voted, but this base also counts those that only attended.
+        silent = (ballot.base or 0) - ballot.participants
+        if ballot.base_of == "present" and silent > 0:
+            clause += f" (khi tính tỷ lệ, cộng thêm {silent} đơn vị không bỏ phiếu)"
+        return clause
 
     def _describe_rule(self) -> str:
         """Cite the rulebook for the method alone: the places also depend on quotas, earlier rounds and the nominees."""

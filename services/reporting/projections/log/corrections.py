@@ -142,6 +142,22 @@ def replacements_at_positions(read: ReadSnapshot, positions: Collection[int]) ->
     ]
 
 
+def earlier_publications(read: ReadSnapshot, position: int) -> list[int]:
+    """Return the positions of an item's publications before the one at *position*, as corrected, since its last withdrawal."""
+    own = read.first(item_events, position=position)
+    if own is None:
+        return []
+    found: list[int] = []
+    for row in read.rows(item_events, subject=own["subject"], item=own["item"]):
+        if row["action"] == "withdrawn":
+            found.clear()
+        elif row["action"] == "corrected":
+            found[-1:] = [row["position"]]
+        else:
+            found.append(row["position"])
+    return [earlier for earlier in found if earlier < position]
+
+
 def list_replacements(read: ReadSnapshot, subject: str) -> list[Replacement]:
     """Return the corrections, withdrawals and replacements by newer events in a cycle or registry, in log order."""
     # A generation built by an older release lacks the table.

@@ -52,6 +52,10 @@ _REOPENINGS: Final = {
     BallotOpened.word(): ("{who} hủy cuộc bỏ phiếu: {reason}", "{who} annulled a ballot: {reason}"),
 }
 """The Vietnamese and English sentences for withdrawing an event that leads to a final result."""
+_PROPOSAL_BY_CONSENT: Final = (
+    "Cụm đề nghị tặng {unit} “{title}” (thống nhất, không bỏ phiếu)",
+    "The cluster proposes {unit} for “{title}” (agreed without a vote)",
+)
 _TYPE_BY_SHORT_NAME: Final = {tuple(kind.split(".")[1:3]): kind for kind in EVENTS}
 _DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
@@ -98,6 +102,8 @@ def describe_recorded_entry(
         name = event_name(kind, language)
         formatted["event"] = name if language == "en" else terms.say(name)
     vi, en = _REOPENINGS.get(withdrawn, (templates.vi, templates.en))
+    if row.get("is_by_consent"):
+        vi, en = _PROPOSAL_BY_CONSENT
     template = en if language == "en" else terms.say(vi)
     signer, record = publisher_display_name(row["source"], names, language, day), row.get("record")
     if record is None:

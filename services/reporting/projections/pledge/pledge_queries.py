@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from math import inf
 from typing import TYPE_CHECKING, Any
@@ -19,6 +19,7 @@ from services.reporting.projections.pledge.pledges import (
     signatures,
 )
 from services.reporting.projections.rulebook.rules import days_late
+from services.reporting.projections.year.cycles import conclusion_time, steps
 from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail, is_pass_fail_limit
 from thidua.contracts.base import format_points, next_year
 
@@ -141,9 +142,9 @@ def find_pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
         chair=_chair(read, cycle, row),
         members=members,
         opened=row["opened"],
-        concluded=row["concluded"],
+        concluded=conclusion_time(read, cycle),
         sent=row["sent"],
-        signatures=_read_signatures(read, cycle, version, members),
+        signatures=_read_signatures(read, cycle, version, members, term),
         targets=_read_targets(read, cycle, draft, term),
         hash=draft["hash"] if draft else None,
         position=draft["position"] if draft else None,
@@ -171,13 +172,20 @@ def _chair(read: ReadSnapshot, cycle: str, row: Row) -> str | None:
 
 
 def _read_signatures(
-    read: ReadSnapshot, cycle: str, version: int, members: list[str]
+    read: ReadSnapshot, cycle: str, version: int, members: list[str], term: Term | None
 ) -> list[Signature]:
     columns = ("unit", "answer", "signer_role", "reason", "rx", "kid", "hash", "position")
     responses = {
         row["unit"]: Signature(*(row[column] for column in columns))
         for row in read.rows(signatures, cycle=cycle, version=version)
     }
+    # A signature's row takes the time of its correction, but its step keeps the time of the answer.
+    cycles = {cycle}
+    if term is not None:
+        cycles.update(next_year(cycle, year) for year in range(term.first, term.until + 1))
+    answered = dict(read.values(steps, "position", "rx", cycle=cycles, step="pledge"))
+    for unit, response in responses.items():
+        responses[unit] = replace(response, rx=answered.get(response.position, response.rx))
     empty_fields = (None,) * 6
     return [
         responses.get(unit) or Signature(unit, "open", *empty_fields)

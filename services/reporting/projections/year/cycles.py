@@ -19,6 +19,7 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.projections.pledge.pledges import pledges
 from services.reporting.projections.reports.sent_reports import current_report
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -477,9 +478,26 @@ def find_cycle(read: ReadSnapshot, cycle: str) -> Cycle | None:
     return None if row is None else _build_cycle(row)
 
 
+def conclusion_time(read: ReadSnapshot, cycle: str) -> str | None:
+    """Return when a pledge was concluded. Papers are entered in any order, so the last answer entered may not be the latest."""
+    row = read.first(pledges, cycle=cycle)
+    if row is None or row["concluded"] is None:
+        return None
+    answers = read.rows(steps, cycle=cycle, step="pledge")
+    times: list[str] = [one["rx"] for one in answers if one["unit"] in (row["members"] or ())]
+    times.append(row["concluded"])
+    return max(times)
+
+
 def list_milestones(read: ReadSnapshot, cycle: str) -> list[Milestone]:
     """Return the milestones that a cycle has reached, in the usual order of a year."""
     by_name = {row["milestone"]: row for row in read.rows(milestones, cycle=cycle)}
+    pledge = by_name.get(MILESTONES[p.PledgeConcluded])
+    if pledge and (concluded := conclusion_time(read, cycle)):
+        dates = {"last": concluded}
+        if pledge["times"] == 1:
+            dates["first"] = concluded
+        by_name[pledge["milestone"]] = {**pledge, **dates}
     columns = ("milestone", "first", "last", "times", "first_at", "last_at")
     return [
         Milestone(*(by_name[name][column] for column in columns))
