@@ -1,9 +1,11 @@
 """What the product prints and answers while the years are played."""
 
 import csv
+import hashlib
 import io
 import json
 import re
+import zipfile
 import zlib
 from collections import defaultdict
 from datetime import timedelta
@@ -16,8 +18,11 @@ from fastapi.routing import iter_route_contexts
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.provenance import Provenance
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.features.documents.dossier import build_dossier
 from services.portal.features.documents.files import file_extensions, render_file
+from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.open_data import table_csv
+from services.reporting.projections.year.cycles import all_cycles
 from tests.snapshots.log import Log
 from tests.snapshots.masks import mask
 from tests.snapshots.steps import read_steps
@@ -34,6 +39,7 @@ class Readings:
         self.documents = {}
         self.papers = defaultdict(str)
         self.answers = defaultdict(str)
+        self.work = ""
 
     def print(self, time, cycle, name):
         """Print the paper ``KIND/SUBJECT``, with a text of its own in each blank unless `` blank`` follows."""
@@ -73,6 +79,26 @@ class Readings:
         else:
             text = mask(answer.text, self.log.names, route)
         self.answers[route] += self._section(address, time, text)
+
+    def count(self, time, occasion):
+        """Count what waits for the authority."""
+        with self.log.read() as read:
+            work = count_pending_authority_tasks(read, all_cycles(read))
+        self.work += self._section(occasion, time, json.dumps(work, sort_keys=True))
+
+    def dossier(self, cycle, unit):
+        """Return a dossier's files, index and checksums, with a file's name for each right hash."""
+        with self.log.read() as read:
+            provenance = Provenance(read.position, None, sandbox=True)
+            dossier = build_dossier(read, self.log.boxes, cycle, unit, provenance)
+        names = dict(self.log.names)
+        for file in dossier.files:
+            names[hashlib.sha256(file.content).hexdigest()] = f"<file {file.name}>"
+        with zipfile.ZipFile(io.BytesIO(dossier.to_zip(b"" for _ in dossier.attached))) as packed:
+            lines = [dossier.name, *packed.namelist()]
+            lines += word_text(packed.read("danh-muc.docx")).splitlines()
+            lines += packed.read("SHA256SUMS").decode().splitlines()
+        return mask("".join(f"{line.rstrip()}\n" for line in lines), names)
 
     async def sentences(self):
         """Return the timeline's sentences about the first event of each type, and about refusals."""
@@ -137,6 +163,8 @@ async def play_years(folder):
         elif heading == "read":
             for address in value:
                 await readings.read(time, cycle, address)
+        elif heading == "count":
+            readings.count(time, value)
         else:
             log.publish(time, cycle, heading, value, **attributes)
     return readings

@@ -25,7 +25,7 @@ def read_steps():
             if "year" in step:
                 cycle = f"SYT/K1/{step['year']}"
                 continue
-            [heading] = (name for name in step if " " in name or name in ("print", "read"))
+            [heading] = (name for name in step if " " in name or name in ("print", "read", "count"))
             value = step.pop(heading)
             yield time, cycle, heading, value, step
             if " " in heading:

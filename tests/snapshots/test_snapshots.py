@@ -14,6 +14,7 @@ from services.reporting.projections import ALL
 from tests.snapshots.masks import mask
 from tests.snapshots.readings import play_years
 from tests.snapshots.remedies import remedy_lines
+from tests.snapshots.staff_papers import staff_papers
 
 pytestmark = pytest.mark.everyday
 
@@ -44,6 +45,18 @@ def test_paper(readings, reviewed, kind):
 @pytest.mark.parametrize("model", [one for one in ALL if one.tables], ids=lambda one: one.name)
 def test_rows(readings, reviewed, model):
     assert readings.rows(model) == reviewed
+
+
+async def test_staff_papers(tmp_path, reviewed):
+    assert await staff_papers(tmp_path) == reviewed
+
+
+def test_dossier(readings, reviewed):
+    assert readings.dossier("SYT/K1/2023", "CA") == reviewed
+
+
+def test_authority_work(readings, reviewed):
+    assert readings.work == reviewed
 
 
 def test_remedies(readings, reviewed):

@@ -75,6 +75,7 @@
 2023-01-12 09:00:
   - SYT movement-approved: {year: 2023, theme: Y tế vì dân, contents: [Giảm thời gian chờ], basis: QĐ 29/QĐ-SYT, decided_on: 2023-01-10}
   - SYT cycle-opened: {basis: KH 30/KH-SYT}
+  - count: no chair
   - SYT officer-carried-over: {office: chair, unit: AN, elected_on: 2022-11-22, basis: BB 31}
   - SYT officer-carried-over: {office: deputy, unit: BA, elected_on: 2022-11-23, basis: BB 32}
   - SYT officer-recognised: {office: chair, unit: AN, decision: 33/QĐ-SYT, decided_on: 2023-01-11}
@@ -184,6 +185,7 @@
     label: report
   - EM record-disputed: {record: $hash report, reason: Đã gửi sớm hơn}
   - print: [bao-cao-6-thang/EM blank]
+  - count: a dispute
   - SYT dispute-answered: {unit: EM, record: $hash report, outcome: rejected, reason: Sổ văn thư ghi đúng}
   - AN mid-year-review-held: {held_on: 2023-07-10, place: Phòng họp Ba, present: [AN, BA, CA, EM], reports: 2, document: $file review}
   - AN target-revised: {target: hai-long, value: 86, reason: Đang sửa nhà, noticed: [AN, BA, CA, DU, EM]}
@@ -209,6 +211,7 @@
   - DU commendation-proposed: {commendation: dx-3, kind: thematic, award: bang-khen, who: unit, name_vi: Trung tâm Du, reason: Dập dịch sởi}
   - EM commendation-proposed: {commendation: dx-4, kind: sudden, award: giay-khen, who: unit, name_vi: Trung tâm Em, reason: Trực bão}
   - print: [quyet-dinh-dot-xuat/dx-2]
+  - count: four commendations
 2023-09-20 14:20:
   - SYT commendation-decided: {unit: CA, commendation: dx-1, name_vi: Đội cấp cứu, award: bang-khen, decision: 46/QĐ-UBND, decided_on: 2023-09-18, reward: 5400000}
   - SYT commendation-decided: {unit: BA, commendation: dx-2, name_vi: Điều dưỡng trưởng, award: giay-khen, decision: 47/QĐ-SYT, decided_on: 2023-09-19, reward: 540000}
@@ -285,6 +288,7 @@
   - SYT quota-set: {title: co, quota: 2, basis: HD 53}
   - SYT deadline-extended: {deadline: cluster_report, last_day: 2023-11-29, reason: Hội nghị họp muộn, basis: CV 54}
   - AN conference-convened: {conference: tk, starts: "2023-11-21T07:45:00+07:00", place: Hội trường An, agenda: [Thông qua điểm, Bình xét, Bầu Khối trưởng]}
+  - count: a convened conference
   - year: 2024
   - SYT cycle-opened: {basis: KH 55/KH-SYT}
   - year: 2023
@@ -407,10 +411,12 @@
   - SYT dossier-received: {unit: AN, postmark: 2023-12-02, received_on: 2023-12-04}
   - SYT dossier-received: {unit: BA, postmark: 2023-12-03, received_on: 2023-12-05}
   - SYT dossier-received: {unit: DU, postmark: 2023-12-04, received_on: 2023-12-07}
+  - count: four of five dossiers received
 2023-12-08 11:40:
   - SYT dossier-received: {unit: EM, postmark: 2023-11-30, received_on: 2023-12-08}
   - SYT dossier-returned: {unit: CA, missing: [Biên bản Hội đồng, Xác nhận thuế], reason: Hồ sơ chưa đủ}
   - read: [$api/dossiers]
+  - count: one dossier returned
 2023-12-14 13:40:
   - CA dossier-completed: {documents: [{kind: to-trinh, name: Tờ trình Ca bổ sung, sha256: $file completed}]}
   - SYT suspension-lifted: {unit: GO, reason: Không có vi phạm, basis: KL 57}
@@ -424,6 +430,7 @@
   - CA honour-rules-set: {year: 2023, basis: QĐ 58/QĐ-BVC, titles: [{short: LĐTT, name_vi: Lao động tiên tiến, recipient: individual, kind: title, multiple: 0.3}], conditions: [{short: LĐTT, route: 1, kind: class, years: 1, minimum: good}], quotas: [], reward_step: 10000, year_kind: calendar}
     label: honours
   - CA honours-decided: {year: 2023, name_vi: Bệnh viện Ca Mới, decision: 59/QĐ-BVC, decided_on: 2023-12-26, rules: $digest honours, council_size: 9, counts: [{name_vi: Lao động tiên tiến, recipient: individual, granted: 14, paid: 11}], salary: 1800000, reward: 5940000, root: AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA}
+  - count: four dossiers qualified
 2024-01-04 15:40:
   - SYT council-voted: {title: co, held_on: 2023-12-29, present: 10, votes: {CA: 8, AN: 4}}
   - SYT council-voted: {title: co, held_on: 2024-01-02, present: 14, votes: {CA: 13, AN: 9}}
@@ -435,6 +442,7 @@
   - SYT award-decided: {unit: BA, award: bang-khen, decision: 61/QĐ-UBND, decided_on: 2024-01-10, reward: 5400000}
     correction: Nhầm số và ngày
   - SYT award-refused: {unit: DU, title: bang-khen, reason: Hồ sơ không đạt}
+  - count: four of five proposals answered
 2024-01-17 09:50:
   - SYT result-notified: {units: [AN, BA, CA, DU], notified_on: 2024-01-16}
   - print: [thong-bao/ca-nam]
@@ -522,6 +530,7 @@
   - year: 2024
   - print: [cong-nhan/ca-nam]
   - SYT officer-recognised: {office: chair, unit: CA, decision: 65/QĐ-SYT, decided_on: 2024-02-15}
+  - count: a closed year and a recognised chair
   - SYT recognition-refused: {office: deputy, unit: DU, reason: Sắp tổ chức lại, decided_on: 2024-02-16}
   - SYT recording-office-named: {name_vi: Bệnh viện Ca Mới, unit: CA, parent: UBND tỉnh Hải Vân, place: Hải Vân, symbol: KTĐ, authority_symbol: SYT}
   - SYT key-registered: {kid: SYT/2, owner: /authorities/SYT, alg: EdDSA, spki: $spki SYT/2, proof: $proof SYT/2}
