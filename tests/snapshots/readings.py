@@ -8,6 +8,7 @@ import re
 import zipfile
 import zlib
 from collections import defaultdict
+from dataclasses import fields
 from datetime import timedelta
 from functools import cached_property
 from urllib.parse import quote
@@ -26,7 +27,14 @@ from services.reporting.projections.year.cycles import all_cycles
 from tests.snapshots.log import Log
 from tests.snapshots.masks import mask
 from tests.snapshots.steps import read_steps
-from tests.snapshots.texts import json_text, page_text, table_row, word_text, workbook_text
+from tests.snapshots.texts import (
+    json_text,
+    page_text,
+    paper_text,
+    table_row,
+    word_text,
+    workbook_text,
+)
 
 _FILE_TEXT = {"docx": word_text, "xlsx": workbook_text}
 
@@ -37,28 +45,34 @@ class Readings:
     def __init__(self, log):
         self.log = log
         self.documents = {}
+        self._written = defaultdict(set)
         self.papers = defaultdict(str)
         self.answers = defaultdict(str)
         self.work = ""
 
     def print(self, time, cycle, name):
-        """Print the paper ``KIND/SUBJECT``, with a text of its own in each blank unless `` blank`` follows."""
-        code, about = name.removesuffix(" blank").split("/")
+        """Print the paper ``KIND/SUBJECT``, which `` blank`` or `` KEY=TEXT`` may follow."""
+        address, _, typed = name.partition(" ")
+        code, about = address.split("/")
         kind = DOCUMENT_KINDS[code]
         details = Details()
-        if not name.endswith(" blank"):
-            details = Details(_Typist(details.blanks, time), details.blanks)
+        if typed != "blank":
+            details = Details(_Typist(details.blanks, time, typed), details.blanks)
         with self.log.read() as read:
             paper = build_document(read, self.log.boxes, kind, cycle, about, details)
             provenance = Provenance(read.position, None, sandbox=True)
         assert paper, f"{time}: there is no paper {name}"
-        endings = file_extensions(kind)
-        if code in self.papers:
-            # A workbook is made from the same blocks, so one of each kind is enough.
-            endings = ["docx"]
-        for ending in endings:
+        self.documents[time, name] = paper
+        self.papers[code] += self._section(f"{cycle} {name}", time, paper_text(paper))
+        for ending in file_extensions(kind):
+            # Files are slow to build, and their writers see only the blocks.
+            features = set(_features(paper))
+            if ending == "xlsx":
+                features = {code}
+            if features <= self._written[ending]:
+                continue
+            self._written[ending] |= features
             file = render_file(paper, kind, cycle, about, provenance, ending)
-            self.documents[file.name] = paper
             self.papers[code] += self._section(file.name, time, _FILE_TEXT[ending](file.content))
 
     async def read(self, time, cycle, address):
@@ -170,6 +184,14 @@ async def play_years(folder):
     return readings
 
 
+def _features(paper):
+    """Yield the fields that a paper and its blocks fill."""
+    for part in (paper, *paper.blocks):
+        for field in fields(part):
+            if getattr(part, field.name):
+                yield type(part), field.name
+
+
 def _first_of_each_type(entries):
     first = {}
     for entry in entries:
@@ -180,11 +202,14 @@ def _first_of_each_type(entries):
 class _Typist:
     """The texts of a form in which each blank without a default shows its own key."""
 
-    def __init__(self, blanks, time):
+    def __init__(self, blanks, time, typed):
         self._blanks = blanks
         self._time = time
+        self._key, _, self._text = typed.partition("=")
 
     def get(self, key, default):
+        if key.rpartition("/")[2] == self._key:
+            return self._text
         blank = self._blanks[key]
         if blank.assumed or key.endswith("-ky-thay"):
             return default

@@ -23,7 +23,7 @@ def read_steps():
         time = datetime.fromisoformat(start).replace(tzinfo=LOCAL)
         for step in steps:
             if "year" in step:
-                cycle = f"SYT/K1/{step['year']}"
+                cycle = f"SYT/{step.get('cluster', 'K1')}/{step['year']}"
                 continue
             [heading] = (name for name in step if " " in name or name in ("print", "read", "count"))
             value = step.pop(heading)

@@ -1,5 +1,6 @@
 """Every kind of paper, read route and read model gives the text that was reviewed. See README.md."""
 
+import gc
 import re
 from itertools import pairwise
 
@@ -12,6 +13,7 @@ from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.reporting.open_data import all_tables
 from services.reporting.projections import ALL
 from tests.snapshots.masks import mask
+from tests.snapshots.queries import query_lines
 from tests.snapshots.readings import play_years
 from tests.snapshots.remedies import remedy_lines
 from tests.snapshots.staff_papers import staff_papers
@@ -31,7 +33,12 @@ def reviewed(snapshot):
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def readings(tmp_path_factory):
-    readings = await play_years(tmp_path_factory.mktemp("years"))
+    # Most of what the years allocate stays in use, so searching it for garbage only costs time.
+    gc.disable()
+    try:
+        readings = await play_years(tmp_path_factory.mktemp("years"))
+    finally:
+        gc.enable()
     yield readings
     readings.log.engine.dispose()
 
@@ -61,6 +68,11 @@ def test_authority_work(readings, reviewed):
 
 def test_remedies(readings, reviewed):
     text = "".join(f"{line}\n" for line in remedy_lines(readings.log))
+    assert mask(text, readings.log.names) == reviewed
+
+
+def test_queries(readings, reviewed):
+    text = "".join(f"{line}\n" for line in query_lines(readings.log))
     assert mask(text, readings.log.names) == reviewed
 
 

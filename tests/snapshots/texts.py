@@ -1,4 +1,4 @@
-"""Word files, workbooks, pages and JSON as plain text, with one paragraph or row on a line."""
+"""Papers, Word files, workbooks, pages and JSON as plain text, with one paragraph or row on a line."""
 
 import io
 import re
@@ -11,8 +11,47 @@ from lxml import etree, html
 from openpyxl import load_workbook
 from yaml.representer import SafeRepresenter
 
+from services.portal.core.documents import blocks
+
 _WORD = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _HTML_BLOCKS = ("p", "li", "tr", "dt", "h1", "h2", "h3", "h4", "caption", "summary", "div")
+
+
+def paper_text(paper):
+    """Return the texts of a paper's blocks, without building a file."""
+    lines = [f"title: {paper.title}"]
+    for block in paper.blocks:
+        lines += _block_lines(block)
+    lines.append(f"about: {table_row((str(paper.day or ''), paper.source, paper.remark))}")
+    return "\n".join(filter(None, lines))
+
+
+def _block_lines(block):
+    match block:
+        case blocks.Letterhead():
+            yield table_row((block.parent, block.issuer, block.number, block.place))
+            yield block.about
+        case blocks.Title():
+            yield from (block.kind, block.subject)
+        case blocks.Addressees() | blocks.LegalBases() | blocks.BulletList():
+            yield from block.lines
+        case blocks.Paragraph():
+            yield f"{block.label} {block.text}".strip()
+        case blocks.CodeList():
+            yield " ".join((block.label, *block.texts))
+        case blocks.Table():
+            if not block.is_introduced:
+                yield block.caption
+            yield table_row(column.heading for column in block.columns)
+            yield from map(table_row, block.rows)
+        case blocks.Signatures():
+            yield " ".join(block.recipients)
+            for place in block.places:
+                yield " ¶ ".join(filter(None, (*place.roles, place.instruction, *place.name_lines)))
+        case blocks.Annex():
+            yield from (block.title, block.about, block.reference)
+        case _:
+            yield block.text
 
 
 def word_text(content):

@@ -1,4 +1,4 @@
-# Two years of an invented cluster. README.md explains the format.
+# The years of two invented clusters. README.md explains the format.
 # In 2023 the units publish for themselves. In 2024 the authority records the conference from paper.
 
 # The registry
@@ -431,6 +431,7 @@
     label: honours
   - CA honours-decided: {year: 2023, name_vi: Bệnh viện Ca Mới, decision: 59/QĐ-BVC, decided_on: 2023-12-26, rules: $digest honours, council_size: 9, counts: [{name_vi: Lao động tiên tiến, recipient: individual, granted: 14, paid: 11}], salary: 1800000, reward: 5940000, root: AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA}
   - count: four dossiers qualified
+  - print: [bien-ban-hoi-nghi/tk]
 2024-01-04 15:40:
   - SYT council-voted: {title: co, held_on: 2023-12-29, present: 10, votes: {CA: 8, AN: 4}}
   - SYT council-voted: {title: co, held_on: 2024-01-02, present: 14, votes: {CA: 13, AN: 9}}
@@ -478,7 +479,6 @@
       - bien-ban-kiem-phieu/giay
       - bien-ban-kiem-phieu/ghi-ten
       - bien-ban-kiem-phieu/gio-tay
-      - bien-ban-hoi-nghi/tk
       - to-trinh/ca-nam
       - bao-cao-thanh-tich/CA
       - bien-ban-hoi-dong/CA
@@ -596,7 +596,7 @@
   - SYT unit-registered: {unit: EM, name_vi: Trung tâm Êm, short_vi: TT Êm, kind: other, province: HV, valid_from: 2005-05-15, basis: QĐ 15}
     correction: Gõ thiếu dấu
   - SYT typing-error-confirmed: {filed_originals_right: true}
-  - print: [giao-uoc/ca-nam, bao-cao-nam/CA, bien-ban-kiem-phieu/vong-2, bien-ban-kiem-phieu/dung, bien-ban-hoi-nghi/hn blank, bao-cao-thanh-tich/CA blank, quyet-dinh/bang-khen blank]
+  - print: [giao-uoc/ca-nam, bao-cao-nam/CA, bien-ban-kiem-phieu/vong-2, bien-ban-kiem-phieu/dung, bien-ban-hoi-nghi/hn blank, bao-cao-thanh-tich/CA blank, bao-cao-thanh-tich/AN blank, quyet-dinh/bang-khen blank]
 
 # The authority's review outdates the results.
 2024-12-09 07:30:
@@ -650,3 +650,417 @@
       - /tim?q="đội cấp cứu"
       - /cum/SYT/K1
   - print: [quyet-dinh/giay-khen blank, quyet-dinh/giay-khen]
+
+# The last year of the pledge, whose sum of three years is exactly on target
+2025-03-03 08:00:
+  - year: 2025
+  - SYT regulation-issued: {year: 2025, basis: QĐ 80/QĐ-SYT, deadlines: {}, titles: *titles, working_days: *days, council: *council, acting: outgoing, suspended: considered, reward_step: 1000}
+  - SYT cycle-opened: {basis: KH 81/KH-SYT}
+  - CA target-revised: {target: luot-kham, value: 12500, reason: Thêm phòng khám, noticed: [AN, BA, CA, DU, EM, GO]}
+  - CA target-result-reported: {target: luot-kham, value: 2700, as_of: 2025-03-01}
+  - BA target-result-reported: {target: luot-kham, value: 1900, as_of: 2025-03-02}
+  - print: [bao-cao-nam/BA blank]
+  - read: [$api/pledge]
+
+# The flag passes on, in a year without a calendar.
+2025-04-21 08:00:
+  - year: 2024
+  - CA ranking-approved: {ranking: 3}
+  - BA dossier-submitted: {titles: [co], documents: [{kind: to-trinh, name: Tờ trình cờ, sha256: $file flag}]}
+  - SYT dossier-received: {unit: BA, postmark: 2025-04-21, received_on: 2025-04-21}
+2025-06-16 09:00:
+  - SYT dossier-appraised: {unit: BA, result: qualified}
+  - SYT council-voted: {title: co, held_on: 2025-06-16, present: 11, votes: {BA: 10}}
+  - SYT award-decided: {unit: BA, award: co, decision: 82/QĐ-UBND, decided_on: 2025-06-16, reward: 18800000}
+
+# A cluster of schools. It has several of everything, values on their limits, and the other side of each choice.
+2025-08-20 08:00:
+  - {year: 2025, cluster: K2}
+  - SYT cluster-formed: {cluster: K2, name_vi: Cụm các trường y, valid_from: 2025-08-05, basis: QĐ 90}
+  - SYT cluster-organised:
+      cluster: K2
+      year: 2025
+      basis: QĐ 91
+      organisation: {chair_vi: Trưởng cụm, head_vi: Hiệu trưởng, deputies: 2, first_month: 9, year_vi: học, by_consent: [giay-khen, khen-cum], periods: [{code: ky-1, name_vi: Đợt I, last_month: 10, days: 5}, {code: ky-2, name_vi: Đợt II, last_month: 11, days: 4}]}
+  - SYT calendar-published: {year: 2026, holidays: [2026-06-24], worked: [2026-06-27, 2026-07-04]}
+  - SYT regulation-issued: &schools
+      year: 2025
+      group: truong
+      clusters: [K2]
+      basis: QĐ 92/QĐ-SYT
+      deadlines:
+        registration: {date: 2025-09-15, kind: at-latest}
+        pledge_sent: {date: 2025-09-20, kind: before}
+        yearly_report: {date: 2026-05-12, kind: at-latest}
+        cluster_report: {date: 2026-06-12, kind: at-latest}
+        dossier: {date: 2026-06-18, kind: at-latest}
+      titles:
+        - {code: co, name_vi: Cờ thi đua của Bộ, name_en: Ministry flag, kind: title, multiple: 7, quota: 3, authority_vi: Bộ trưởng Bộ Y tế}
+        - {code: bang-khen, name_vi: Bằng khen của Bộ, name_en: Ministry certificate, kind: commendation, multiple: 1.1, factor: 2, authority_vi: Bộ trưởng Bộ Y tế}
+        - {code: giay-khen, name_vi: Giấy khen của Sở, name_en: Letter, kind: commendation, multiple: 0.4, factor: 2, council: false}
+        - {code: khen-cum, name_vi: Giấy khen của Cụm, name_en: Cluster letter, kind: commendation, multiple: 0, council: false, authority_vi: Cụm thi đua}
+      working_days: {return_within: 2, complete_within: 3, appraise_within: 6, decide_within: 4, notify_within: 5}
+      council: *council
+      acting: elected
+      suspended: considered
+      reward_step: 1000
+      late: record
+      agreed_scores: true
+  - SYT dossier-requirements-set: {year: 2025, basis: QĐ 93, papers: [{kind: to-trinh, name_vi: Tờ trình}, {kind: bao-cao, name_vi: Báo cáo thành tích, titles: [co]}]}
+  - SYT base-salary-set: {amount: 2530000, valid_from: 2026-07-01, basis: NĐ 94}
+  - SYT unit-registered: {unit: NA, name_vi: Trường Y Na, short_vi: Trường Na, kind: other, province: HV, valid_from: 2011-01-02, basis: QĐ 101}
+  - SYT unit-registered: {unit: OC, name_vi: Trường Y Ốc, short_vi: Trường Ốc, kind: other, province: HV, valid_from: 2012-02-03, basis: QĐ 102}
+  - SYT unit-registered: {unit: PH, name_vi: Trường Y Phú, short_vi: Trường Phú, kind: other, province: HV, valid_from: 2013-03-04, basis: QĐ 103}
+  - SYT unit-registered: {unit: QU, name_vi: Trường Y Quế, short_vi: Trường Quế, kind: other, province: HV, valid_from: 2014-04-05, basis: QĐ 104}
+  - SYT unit-registered: {unit: RI, name_vi: Trường Y Ri, short_vi: Trường Ri, kind: other, province: HV, valid_from: 2015-05-06, basis: QĐ 105}
+  - SYT unit-registered: {unit: SA, name_vi: Trường Y Sa, short_vi: Trường Sa, kind: other, province: HV, valid_from: 2016-06-07, basis: QĐ 106}
+  - SYT unit-registered: {unit: TU, name_vi: Trường Y Tú, short_vi: Trường Tú, kind: other, province: HV, valid_from: 2017-07-08, basis: QĐ 107}
+  - SYT unit-registered: {unit: VI, name_vi: Trường Y Vi, short_vi: Trường Vi, kind: other, province: HV, valid_from: 2018-08-09, basis: QĐ 108}
+  - SYT membership-started: {cluster: K2, unit: PH, valid_from: 2025-08-11, basis: QĐ 111}
+  - SYT membership-started: {cluster: K2, unit: NA, valid_from: 2025-08-12, basis: QĐ 112}
+  - SYT membership-started: {cluster: K2, unit: OC, valid_from: 2025-08-13, basis: QĐ 113}
+  - SYT membership-started: {cluster: K2, unit: QU, valid_from: 2025-08-14, basis: QĐ 114}
+  - SYT membership-started: {cluster: K2, unit: RI, valid_from: 2025-08-15, basis: QĐ 115}
+  - SYT membership-started: {cluster: K2, unit: SA, valid_from: 2025-08-16, basis: QĐ 116}
+  - SYT membership-started: {cluster: K2, unit: TU, valid_from: 2025-08-17, basis: QĐ 117}
+  - SYT key-registered: {kid: NA/1, owner: /units/NA, alg: EdDSA, spki: $spki NA/1, proof: $proof NA/1}
+  - SYT key-registered: {kid: OC/1, owner: /units/OC, alg: EdDSA, spki: $spki OC/1, proof: $proof OC/1}
+  - SYT key-registered: {kid: PH/1, owner: /units/PH, alg: EdDSA, spki: $spki PH/1, proof: $proof PH/1}
+  - SYT key-registered: {kid: QU/1, owner: /units/QU, alg: EdDSA, spki: $spki QU/1, proof: $proof QU/1}
+  - SYT key-registered: {kid: RI/1, owner: /units/RI, alg: EdDSA, spki: $spki RI/1, proof: $proof RI/1}
+  - SYT award-imported: {unit: OC, year: 2019, reference: a, title_vi: Cờ của Công đoàn, basis: Sổ trường, year_kind: school-by-start}
+  - SYT award-imported: {unit: OC, year: 2025, reference: b, title_vi: Giấy khen của Sở, basis: Sổ trường}
+  - SYT award-imported: {unit: OC, year: 2020, reference: c, title_vi: Cờ của Đoàn, decision: 95/QĐ, decided_on: 2021-07-09, basis: Sổ trường}
+  - SYT recording-office-named: {name_vi: Trường Y Phú, unit: PH, parent: Đại học Vùng, place: Phố Phú, symbol: CTY}
+2025-09-08 09:00:
+  - SYT cycle-opened: {basis: KH 120}
+  - SYT officer-carried-over: {office: chair, unit: NA, elected_on: 2025-08-25, basis: BB 121}
+  - SYT officer-carried-over: {office: deputy, unit: OC, elected_on: 2025-08-26, basis: BB 122}
+  - SYT officer-carried-over: {office: deputy, unit: PH, elected_on: 2025-08-27, basis: BB 123}
+  - SYT recording-granted: {recorder: NA, units: [QU, SA], basis: QĐ 124}
+  - SYT recording-granted: {recorder: SYT, units: [RI, TU], basis: QĐ 125}
+  - NA rulebook-adopted: &first-rulebook
+      version: 1
+      adopted_on: 2025-09-04
+      basis: Quy chế 126/QC-K2
+      scoring: {total: 50, step: 1, criteria: [{code: 1, group: 1, name_vi: Nhiệm vụ chung, maximum: 50}]}
+      ties: [{by: bonus}, {by: conference}]
+      voting:
+        quorum: {num: 1, den: 2}
+        self_vote: true
+        written_opinions: true
+        suspended_vote: true
+        questions:
+          - {about: co, form: agree, threshold: {num: 1, den: 2}, base: valid, rounds: 1}
+          - {about: bang-khen, form: agree, threshold: {num: 1, den: 3}, base: present, places: 2}
+          - {about: chair, form: choose, threshold: {num: 1, den: 3}, base: members, places: 1}
+          - {about: deputy, form: agree, threshold: {num: 1, den: 4}, base: members, places: 2}
+      requirements: {registration: false, pledge: false}
+      by_hands: [chair, deputy]
+  - NA movement-launched: {theme: Dạy tốt, contents: [Đổi mới bài giảng]}
+  - print: [cong-nhan/ca-nam, ke-hoach/ca-nam]
+2025-09-15 10:00:
+  - OC participation-registered: {aims: [{title: co}]}
+  - NA pledge-drafted: {version: 1, theme: Bản đầu, text: Sẽ sửa., targets: [{target: ct-1, name_vi: Tên cũ, measure: bài, value: 3, sense: at-least, of: [RI]}]}
+  - RI pledge-signed: {version: 1, signer_role: Thư ký}
+  - NA pledge-drafted:
+      version: 2
+      theme: Học đi đôi với hành
+      text: "Dạy đủ giờ.\nThi nghiêm túc."
+      targets:
+        - {target: ct-1, name_vi: Đề tài, measure: đề tài, value: 12, sense: at-least}
+        - {target: bo-hoc, name_vi: Bỏ học, measure: "%", value: 4.5, sense: at-most, of: [NA, OC, PH, QU]}
+2025-09-17 11:00:
+  - NA pledge-signed: {version: 2, signer_role: Hiệu trưởng}
+  - OC pledge-signed: {version: 2, signer_role: Phó Hiệu trưởng}
+  - PH pledge-signed: {version: 2, signer_role: Hiệu trưởng}
+  - NA pledge-declined: {version: 2, reason: Chỉ tiêu quá cao}
+    <<: {onbehalfof: QU, document: CV 148, stated: 2025-09-15, label: upheld}
+  - SYT pledge-declined: {version: 2, reason: Chưa có hiệu trưởng}
+    <<: {onbehalfof: RI, document: CV 149, stated: 2025-09-16, label: disputed}
+  - NA pledge-signed: {version: 2, signer_role: Hiệu trưởng}
+    <<: {onbehalfof: SA, document: CV 127, stated: 2025-09-16}
+  - SYT pledge-signed: {version: 2, signer_role: Quyền Hiệu trưởng}
+    <<: {onbehalfof: TU, document: CV 128, stated: 2025-09-17}
+2025-09-23 13:00:
+  - NA pledge-sent: {version: 2}
+  - NA rulebook-adopted:
+      <<: *first-rulebook
+      version: 2
+      adopted_on: 2025-09-22
+      basis: Quy chế 129/QC-K2
+      scoring:
+        total: 80
+        step: 0.25
+        bonus_cap: 7
+        capped: [1]
+        criteria:
+          - {code: 1, group: 1, name_vi: Đào tạo, maximum: 60}
+          - {code: 1.1, group: 1, name_vi: Lý thuyết, maximum: 36}
+          - {code: 1.2, group: 1, name_vi: Thực hành, maximum: 30}
+          - {code: 2, group: 2, name_vi: Ký túc xá, maximum: 20, exempt: [QU]}
+        bonus_items: [{code: giai, name_vi: Giải thưởng, points: 1.25, times: 4}]
+  - NA classes-adopted: {basis: Quy chế 130, classes: [{name_vi: Loại A, least: 76}, {name_vi: Loại B, least: 65}]}
+2025-12-04 14:00:
+  - OC period-reported: {period: ky-2, summary: Đợt II đúng hạn, figures: {ct-1: 5, hoc-vien: 410}}
+  - OC period-reported: {period: ky-1, summary: Đợt I gửi bù}
+  - NA target-revised: {target: ct-1, value: 11, reason: Giảm kinh phí, noticed: &signers [NA, OC, PH, SA, TU]}
+  - NA target-revised: {target: bo-hoc, value: 3.5, reason: Có học bổng, noticed: *signers}
+  - NA inspection-planned: {inspection: kt-a, inspected: [OC], lead: QU, members: [QU, RI, SA], starts: 2026-05-14, place: Xưởng thực hành}
+  - NA inspection-planned: {inspection: kt-b, inspected: [OC, RI], lead: PH, members: [NA, PH], starts: 2026-01-06, place: Thư viện, contents: [Sổ đầu bài]}
+  - PH example-reported: {example: dh-a, name_vi: Thi trên máy, field: Khảo thí, place: Nhà B, who: Tổ Tin, done: Lập ngân hàng đề, result: Chấm nhanh.}
+  - OC example-reported: {example: dh-b, name_vi: Phòng mô phỏng, field: Giảng dạy, place: Nhà C, who: Tổ Ngoại, done: Mua mô hình, result: Tay nghề tốt, figures: [{name_vi: mô hình, value: 17}, {name_vi: giờ tập, value: 1250}]}
+  - NA example-followed: {example: dh-b, stage: noted, note: Đã đến xem}
+  - NA example-followed: {example: dh-b, stage: supported, note: Cấp thêm vốn}
+  - QU example-adopted: {example: dh-b, done: Mượn mô hình}
+  - OC example-adopted: {example: dh-a, done: Dùng chung đề, result: Bớt in ấn}
+  - OC commendation-proposed: {commendation: dx-a, kind: thematic, award: bang-khen, who: unit, name_vi: Trường Y Ốc, reason: Nhất hội giảng}
+  - OC commendation-proposed: {commendation: dx-b, kind: sudden, award: khen-cum, who: division, name_vi: Đội xe Trường Y Ốc, reason: Chở hàng cứu trợ}
+  - print: [bien-ban-kiem-tra-phong-trao/kt-a, quyet-dinh-dot-xuat/dx-b tien-thuong=0, tu-cham-diem/RI blank, dang-ky/OC]
+2026-01-09 15:00:
+  - PH inspection-recorded:
+      inspection: kt-b
+      held_on: 2026-01-07
+      result: Còn thiếu sót
+      shortcomings:
+        - {shortcoming: hc-1, of: OC, found: Sách cũ, recommended: Mua sách, until: 2026-05-12}
+        - {shortcoming: hc-2, of: OC, found: Thiếu đèn, recommended: Lắp đèn}
+        - {shortcoming: hc-3, of: RI, found: Mái dột, recommended: Lợp lại, until: 2026-02-27}
+  - OC shortcoming-mended: {inspection: kt-b, shortcoming: hc-2, done: Đã lắp sáu đèn}
+  - SYT commendation-decided: {unit: OC, commendation: dx-a, name_vi: Trường Y Ốc, award: giay-khen, decision: 131/QĐ-SYT, decided_on: 2026-01-05, reward: 1872000}
+  - PH commendation-proposed: {commendation: dx-c, kind: sudden, award: giay-khen, who: unit, name_vi: Trường Y Phú, reason: Chữa cháy}
+  - SYT commendation-decided: {unit: PH, commendation: dx-c, name_vi: Trường Y Phú, award: giay-khen, decision: 150/QĐ-SYT, decided_on: 2026-01-09, reward: 1872000}
+  - PH example-reported: {example: dh-c, name_vi: Vườn thuốc, field: Giảng dạy, place: Nhà B, who: Tổ Dược, done: Trồng cây, result: Đủ mẫu học}
+  - NA conference-convened: {conference: hk, starts: "2026-01-09T15:30:00+07:00", place: Giảng đường Phú}
+  - NA conference-opened: {conference: hk}
+  - NA attendance-recorded: {conference: hk, present: [NA, OC, PH, QU, RI], absent: [SA, TU]}
+  - NA conference-closed: {conference: hk}
+  - print: [bien-ban-hoi-nghi/hk]
+  - SYT membership-started: {cluster: K2, unit: VI, valid_from: 2026-05-12, basis: QĐ 132}
+2026-05-12 08:00:
+  - NA target-revised: {target: ct-1, value: 10, reason: Hoãn một đợt xét, noticed: *signers}
+  - OC target-result-reported: {target: ct-1, value: 10, as_of: 2026-02-28}
+  - OC target-result-reported: {target: bo-hoc, value: 3.5, as_of: 2026-05-12}
+  - PH target-result-reported: {target: bo-hoc, value: 5.1, as_of: 2026-03-01}
+  - PH target-result-reported: {target: ct-1, value: 7, as_of: 2026-02-28}
+  - NA report-submitted: {kind: yearly, summary: Báo cáo được gửi bằng văn bản giấy., figures: {ct-1: 14, bo-hoc: 2.1, hoc-vien: 1320}}
+  - OC report-submitted: {kind: yearly, summary: "1. Tuyển đủ.\n2. Xây xưởng.", figures: {hoc-vien: 860, ct-1: 13}}
+  - PH report-submitted: {kind: yearly, summary: Bản thứ nhất}
+  - PH report-submitted: {kind: yearly, summary: Bản thứ hai}
+  - PH report-submitted: {kind: yearly, summary: Bản thứ ba}
+  - PH report-withdrawn: {kind: yearly, reason: Gửi thừa}
+  - QU report-submitted: {kind: yearly, summary: Nhầm năm, figures: {ct-1: 99}}
+  - QU report-withdrawn: {kind: yearly, reason: Sẽ gửi lại}
+  - RI report-submitted: {kind: yearly}
+  - OC score-sheet-submitted: {rulebook: 2, marks: [{criterion: 1.1, points: 35}, {criterion: 1.2, points: 28.5}, {criterion: 2, points: 18.25}]}
+  - QU score-sheet-submitted: {rulebook: 2, marks: [{criterion: 1.1, points: 29}, {criterion: 1.2, points: 24}]}
+  - PH score-sheet-submitted: {rulebook: 2, marks: [{criterion: 1.1, points: 33}, {criterion: 1.2, points: 26}, {criterion: 2, points: 19}]}
+  - OC bonus-claimed: {adjustment: giai, points: 3.75, reason: Ba giải tỉnh}
+  - OC bonus-claimed: {adjustment: khac, points: 1.5, reason: Hiến máu}
+  - read: [$api/board, $api/scores/OC]
+2026-05-18 09:00:
+  - QU inspection-recorded: {inspection: kt-a, held_on: 2026-05-15, result: Xưởng an toàn, shortcomings: [{shortcoming: hc-1, of: OC, found: Thiếu biển báo, recommended: Gắn biển}]}
+  - OC shortcoming-mended: {inspection: kt-b, shortcoming: hc-1, done: Đã mua sách}
+  - RI example-adopted: {example: dh-b, done: Gửi học viên sang}
+  - NA target-revised: {target: bo-hoc, value: 3.2, reason: Theo mức của Bộ, noticed: *signers}
+  - SYT commendation-decided: {unit: OC, commendation: dx-b, name_vi: Đội xe Trường Y Ốc, award: khen-cum, decision: 133/QĐ-K2, decided_on: 2026-05-13, reward: 0}
+  - NA cross-check-planned: {teams: [{team: a, lead: OC, members: [OC, SA], checks: [PH, QU]}, {team: b, lead: RI, members: [NA, RI, TU], checks: [OC]}], starts: 2026-05-18, ends: 2026-05-18}
+  - RI cross-check-recorded: {unit: OC, team: b, findings: [{criterion: 1.1, points: 30, reason: Thiếu giáo án}, {criterion: 2, points: 19.5, reason: Tự chấm thấp}]}
+  - OC cross-check-recorded: {unit: QU, team: a, findings: []}
+  - NA scores-agreed: {unit: PH, scores: [{criterion: 1.1, points: 32, reason: Dạy bù nhiều}, {criterion: 1.2, points: 25}, {criterion: 2, points: 17}]}
+  - NA scores-agreed: {unit: NA, scores: [{criterion: 1.1, points: 31}, {criterion: 1.2, points: 27}, {criterion: 2, points: 18}]}
+  - NA scores-agreed: {unit: RI, scores: [{criterion: 1.1, points: 28}, {criterion: 1.2, points: 22}, {criterion: 2, points: 14}]}
+  - NA points-adjusted: {unit: OC, adjustment: giai, kind: bonus, points: 2.5, reason: Điểm thưởng}
+  - NA points-adjusted: {unit: OC, adjustment: khac, kind: bonus, points: 0.75, reason: Hiến máu một đợt}
+  - NA points-adjusted: {unit: PH, adjustment: thuong, kind: bonus, points: 2, reason: Điểm thưởng}
+  - NA points-adjusted: {unit: OC, adjustment: tru, kind: minus, points: 4, reason: Nộp quỹ chậm}
+  - NA points-adjusted: {unit: RI, adjustment: tru, kind: minus, points: 2.25, reason: Bỏ hội thao}
+  - OC adjustment-protested: {protest: kn-a, adjustment: tru, claimed: 1, reason: Ngân hàng lỗi}
+  - NA protest-resolved: {unit: OC, protest: kn-a, outcome: upheld, points: 3, reason: Lỗi một phần}
+  - OC adjustment-protested: {protest: kn-b, adjustment: tru, claimed: 0.25, reason: Có thêm chứng từ}
+  - NA protest-resolved: {unit: OC, protest: kn-b, outcome: upheld, points: 1.75, reason: Chứng từ đúng}
+  - NA scoring-closed: {}
+  - SYT unit-renamed: {unit: OC, name_vi: "Trường Y, Dược Ốc", short_vi: Trường Dược Ốc, valid_from: 2026-06-09, basis: QĐ 134}
+  - NA conference-convened: {conference: tk, starts: "2026-06-09T08:00:00+07:00", place: Giảng đường Na}
+  - QU nomination-submitted: {about: chair, nominee: OC, for_year: 2026}
+  - OC nomination-submitted: {about: chair, nominee: PH, for_year: 2026}
+
+# A deputy presides. Each figure of a count differs from the others, and units come and go during a vote.
+2026-06-09 08:10:
+  - PH conference-opened: {conference: tk, chair_absent: Hiệu trưởng đi học}
+  - PH attendance-recorded: {conference: tk, present: [NA, OC, PH, QU, RI, SA, TU, VI]}
+  - PH scores-accepted: {conference: tk, ranking: 1}
+  - PH vote-recorded: {ballot: co, conference: tk, about: co, method: paper, issued: 8, returned: 7, valid: 4, invalid: {blank: 2, marked: 1}, marks: {RI: {yes: 0, no: 3, none: 1}, QU: {yes: 1, no: 3}, NA: {yes: 2, no: 2}, OC: {yes: 4}}, record: BB 147 ngày 09/6/2026}
+  - PH attendance-recorded: {conference: tk, present: [NA, OC, PH, QU, SA], remote: [RI], absent: [TU, VI]}
+  - PH counting-board-elected: {conference: tk, members: [{member: a, unit: QU}, {member: b, unit: QU}, {member: c, unit: RI, head: true}]}
+  - PH ballot-opened: {ballot: bk, conference: tk, about: bang-khen, mode: paper, nominees: [QU, PH, OC]}
+  - PH written-opinion-received: {ballot: bk, member: TU, document: $file tu, marks: {QU: yes, PH: no, OC: yes}}
+  - PH written-opinion-received: {ballot: bk, member: VI, document: $file vi, marks: {QU: yes, PH: yes, OC: yes}}
+  - RI slips-issued: {ballot: bk, prepared: 15, issued_to: [NA, OC, PH, QU, RI, SA], unused: 9}
+  - RI box-sealed: {ballot: bk}
+  - RI box-opened: {ballot: bk}
+  - QU count-recorded: &count {ballot: bk, count: 1, counters: [a, b], issued: 6, returned: 5, valid: 3, invalid: {unreadable: 2}, marks: {QU: {yes: 1, no: 2}, PH: {yes: 3}, OC: {yes: 3}}}
+  - RI count-recorded: {<<: *count, count: 2, counters: [c]}
+  - QU count-signed: {ballot: bk, count: 1, member: a}
+  - RI count-signed: {ballot: bk, count: 1, member: c}
+  - PH title-agreed: {conference: tk, ballot: gk, title: giay-khen, units: [RI, QU, PH]}
+  - PH title-agreed: {conference: tk, ballot: kc, title: khen-cum, units: [QU, RI]}
+  - PH ballot-opened: {ballot: truong, conference: tk, about: chair, mode: roll-call, nominees: [PH, OC], for_year: 2026, closes: "2026-06-09T09:30:00+07:00"}
+  - PH written-opinion-received: {ballot: truong, member: TU, document: $file early, marks: {PH: yes}}
+  - PH attendance-recorded: {conference: tk, present: [NA, OC, PH, QU, SA, TU, VI], remote: [RI]}
+  - PH attendance-recorded: {conference: tk, present: [NA, OC, PH, QU, VI], absent: [RI, SA, TU]}
+  - PH hands-recorded: {ballot: truong, voters: [NA, OC, PH, QU, VI], yes: {OC: [NA, PH, QU]}}
+  - PH roll-call-closed: {ballot: truong}
+  - PH ranking-approved: {conference: tk, ranking: 1}
+  - PH conference-closed: {conference: tk}
+  - NA unit-classed: {unit: RI, unit_class: Loại B, reason: Vượt khó}
+  - {year: 2026, cluster: K2}
+  - SYT regulation-issued: {<<: *schools, year: 2026, basis: QĐ 135/QĐ-SYT, deadlines: {}}
+  - SYT cycle-opened: {basis: KH 136}
+  - OC movement-launched: {theme: Trường học số, contents: [Học bạ điện tử, Thư viện mở]}
+  - OC pledge-drafted: {version: 1, theme: Ký tại hội nghị, text: Chỉ tiêu bàn sau.}
+  - PH pledge-signed: {version: 1, signer_role: Hiệu trưởng}
+  - QU pledge-signed: {version: 1, signer_role: Hiệu trưởng}
+2026-06-15 10:00:
+  - {year: 2025, cluster: K2}
+  - NA ballot-opened: {ballot: pho, about: deputy, mode: roll-call, nominees: [NA, PH], for_year: 2026, closes: "2026-06-15T17:00:00+07:00"}
+  - NA vote-cast: {ballot: pho, marks: {NA: yes, PH: yes}}
+  - OC vote-cast: {ballot: pho, marks: {NA: yes, PH: no}}
+  - PH vote-cast: {ballot: pho, marks: {NA: yes, PH: none}}
+  - QU vote-cast: {ballot: pho, marks: {NA: no, PH: yes}}
+  - NA cluster-report-submitted: {ranking: 1, document: $file schools}
+
+# Deadlines that are met on their last day or missed by one, and rewards on both sides of a new salary
+2026-06-17 11:00:
+  - OC dossier-submitted: {titles: [co, bang-khen], documents: &papers [{kind: to-trinh, name: Tờ trình trường, sha256: $file request}, {kind: bao-cao, name: Thành tích trường, sha256: $file merits}]}
+  - PH dossier-submitted: {titles: [bang-khen, giay-khen], documents: *papers}
+  - QU dossier-submitted: {titles: [giay-khen], documents: *papers}
+  - RI dossier-submitted: {titles: [giay-khen], documents: *papers}
+  - NA dossier-submitted: {titles: [co], documents: *papers}
+  - NA target-result-reported: {target: ct-1, value: 16, as_of: 2026-06-16}
+  - QU example-reported: {example: dh-d, name_vi: Lớp buổi tối, field: Tuyển sinh, place: Nhà D, who: Phòng Đào tạo, done: Mở hai lớp, result: Thêm học viên}
+  - NA inspection-planned: {inspection: kt-c, inspected: [SA], lead: OC, members: [OC], starts: 2026-06-17, place: Nhà ăn}
+  - OC inspection-recorded: {inspection: kt-c, held_on: 2026-06-17, result: Sạch sẽ}
+2026-06-23 13:00:
+  - SYT dossier-received: {unit: OC, postmark: 2026-06-17, received_on: 2026-06-18}
+  - SYT dossier-received: {unit: PH, postmark: 2026-06-17, received_on: 2026-06-19}
+  - SYT dossier-received: {unit: QU, postmark: 2026-06-18, received_on: 2026-06-22}
+  - SYT dossier-received: {unit: RI, postmark: 2026-06-18, received_on: 2026-06-19}
+  - SYT dossier-returned: {unit: RI, missing: [Biên bản họp], reason: Thiếu dấu.}
+2026-06-29 14:00:
+  - SYT dossier-appraised: {unit: OC, result: qualified}
+  - SYT dossier-appraised: {unit: PH, result: qualified}
+  - SYT dossier-appraised: {unit: QU, result: qualified}
+2026-07-08 15:00:
+  - SYT council-voted: {title: bang-khen, held_on: 2026-06-29, present: 12, votes: {OC: 10, PH: 9}}
+  - SYT council-voted: {title: co, held_on: 2026-06-30, present: 13, votes: {OC: 11}}
+  - SYT award-decided: {unit: OC, award: bang-khen, decision: 137/QĐ-BYT, decided_on: 2026-06-30, reward: 5148000}
+  - SYT award-decided: {unit: PH, award: bang-khen, decision: 138/QĐ-BYT, decided_on: 2026-07-01, reward: 5566000}
+  - SYT result-notified: {units: [OC, PH], notified_on: 2026-07-02}
+  - SYT award-decided: {unit: PH, award: giay-khen, decision: 139/QĐ-SYT, decided_on: 2026-07-02, reward: 2024000}
+  - SYT award-decided: {unit: QU, award: giay-khen, decision: 139/QĐ-SYT, decided_on: 2026-07-02, reward: 2024000}
+  - SYT award-decided: {unit: OC, award: co, decision: 140/QĐ-BYT, decided_on: 2026-07-07, reward: 17710000}
+  - SYT award-imported: {unit: OC, year: 2026, reference: d, title_vi: Cờ thi đua của Bộ, basis: Trùng với sổ, year_kind: school}
+  - OC honour-rules-set: {year: 2026, basis: QĐ 141, titles: [{short: LĐTT, name_vi: Lao động tiên tiến, recipient: individual, kind: title, multiple: 0.3}, {short: TT, name_vi: Tập thể tiên tiến, recipient: division, kind: title, multiple: 0.8}], conditions: [{short: LĐTT, kind: class, minimum: good}, {short: TT, kind: class, minimum: good}], reward_step: 1000, year_kind: school}
+    label: teachers
+  - OC honours-decided: {year: 2026, name_vi: Trường Dược Ốc, decision: 142/QĐ, decided_on: 2026-07-03, rules: $digest teachers, council_size: 7, counts: [{name_vi: Lao động tiên tiến, recipient: individual, granted: 23, paid: 20}, {name_vi: Tập thể tiên tiến, recipient: division, granted: 4, paid: 3}], salary: 2530000, reward: 21252000, root: AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA}
+  - print:
+      - giao-uoc/ca-nam
+      - bao-cao-6-thang/PH blank
+      - bao-cao-nam/OC
+      - bao-cao-nam/NA blank
+      - bao-cao-nam/QU blank
+      - bien-ban-kiem-tra-phong-trao/kt-b
+      - bien-ban-kiem-tra-phong-trao/kt-c
+      - tu-cham-diem/OC
+      - tu-cham-diem/QU
+      - tu-cham-diem/PH
+      - bien-ban-kiem-tra/OC
+      - xep-hang/ca-nam
+      - bao-cao-tong-ket/ca-nam
+      - giay-moi/tk
+      - phieu-bau/chair
+      - bien-ban-kiem-phieu/co
+      - bien-ban-kiem-phieu/bk
+      - bien-ban-kiem-phieu/truong
+      - bien-ban-kiem-phieu/pho
+      - bien-ban-hoi-nghi/tk
+      - to-trinh/ca-nam
+      - bao-cao-thanh-tich/OC
+      - bao-cao-thanh-tich/PH
+      - bien-ban-hoi-dong/OC
+      - bo-sung-ho-so/RI chuc-vu-ky-thay=Chánh Văn phòng
+      - thong-bao/ca-nam
+      - quyet-dinh/bang-khen-lan-2
+      - quyet-dinh/giay-khen
+      - quyet-dinh/khen-cum tien-thuong=0
+      - quyet-dinh/khen-cum blank
+      - to-trinh-dot-xuat/dx-a
+      - to-trinh-dot-xuat/OC
+      - quyet-dinh-dot-xuat/dx-a
+  - read:
+      - $api/awards
+      - $api/ballots/truong
+      - $api/classes
+      - $api/commendations
+      - $api/dossiers
+      - $api/examples
+      - $api/examples?field=Khảo thí
+      - $api/examples?place=Nhà B
+      - $api/inspections
+      - $api/pledge
+      - $api/ranking
+      - $api/scores/PH
+      - $year/in-bang-khen.docx
+
+# Results lose their basis: a signature and a vote are withdrawn, and the scoring is reopened.
+2026-07-20 16:00:
+  - SYT ballot-event-withdrawn: {event: ballot-opened, item: {ballot: co}, reason: Phát nhầm phiếu}
+  - SYT cycle-event-withdrawn: {event: scoring-closed, item: {}, reason: Sót điểm trừ}
+  - SYT pledge-event-withdrawn: {event: pledge-signed, item: {unit: PH}, reason: Người ký không có quyền}
+  - NA points-adjusted: {unit: PH, adjustment: tru, kind: minus, points: 5.5, reason: Tuyển vượt}
+  - NA report-submitted: {kind: yearly, summary: Gửi sau báo cáo của Cụm, figures: {hoc-vien: 305}}
+    <<: {onbehalfof: SA, document: BC 151, stated: 2026-07-15}
+  - print: [xep-hang/ca-nam, bien-ban-kiem-phieu/co, to-trinh/ca-nam]
+  - NA scoring-closed: {}
+  - print: [bao-cao-thanh-tich/PH blank]
+2026-07-22 08:00:
+  - NA conference-convened: {conference: xl, starts: "2026-07-21T09:00:00+07:00", place: Phòng họp Quế}
+  - NA conference-opened: {conference: xl}
+  - NA attendance-recorded: {conference: xl, present: [NA, OC, PH, QU, RI, SA, TU], absent: [VI]}
+  - NA scores-accepted: {conference: xl, ranking: 2}
+  - NA vote-recorded: {ballot: lai, conference: xl, about: co, method: paper, issued: 7, returned: 6, valid: 6, marks: {OC: {yes: 5, no: 1}, RI: {yes: 6}, PH: {yes: 4, no: 2}, QU: {yes: 4, no: 2}}, record: BB 152}
+  - print: [bien-ban-hoi-nghi/xl blank]
+  - NA ranking-approved: {conference: xl, ranking: 2}
+  - RI record-disputed: {record: $hash disputed, reason: Chúng tôi đã ký}
+  - QU record-disputed: {record: $hash upheld, reason: Sai lý do}
+  - SYT dispute-answered: {unit: QU, record: $hash upheld, outcome: upheld, reason: Chép nhầm}
+  - print: [to-trinh/ca-nam, bao-cao-tong-ket/ca-nam, giao-uoc/ca-nam]
+
+# The next school year has a pledge on paper, with renumbered targets, and its chair leaves.
+2026-10-05 08:00:
+  - {year: 2026, cluster: K2}
+  - OC rulebook-adopted: {<<: *first-rulebook, adopted_on: 2026-10-02, basis: Quy chế 143/QC-K2}
+  - OC pledge-drafted:
+      version: 2
+      theme: Giao ước năm học 2026–2027
+      text: Theo bản giao ước đã ký.
+      targets:
+        - {target: ct-2, name_vi: Đề tài, measure: đề tài, value: 9, sense: at-least}
+        - {target: bo-hoc, name_vi: Thôi học, measure: "%", value: 2.8, sense: at-most, of: [NA, OC]}
+  - RI pledge-declined: {version: 2, reason: Sắp sáp nhập}
+  - NA report-submitted: {kind: yearly, figures: {ct-2: 19, bo-hoc: 2.1, hoc-vien: 1275}}
+  - OC report-submitted: {kind: yearly, figures: {ct-2: 15, bo-hoc: 2.75, hoc-vien: 890}}
+  - SYT membership-ended: {cluster: K2, unit: OC, last_day: 2026-10-05, basis: QĐ 144}
+  - SYT unit-merged: {units: [SA, TU], into: VI, on: 2026-10-05, basis: QĐ 145}
+  - print: [cong-nhan/ca-nam, giao-uoc/ca-nam, bao-cao-tong-ket/ca-nam]
+2026-10-06 09:00:
+  - SYT recognition-refused: {office: deputy, unit: PH, reason: Chưa có người đứng đầu, decided_on: 2026-10-06}
+  - SYT unit-split: {unit: VI, into: [MO], continues: true, on: 2026-10-06, basis: QĐ 146}
+  - QU scoring-closed: {}
+    expect: ROLE_REQUIRED
+  - print: [cong-nhan/ca-nam]
+  - read: [/v1/clusters, /v1/clusters/SYT/K2/officers, /v1/cycles, /v1/units/VI, "/v1/refused?unit=QU"]
+2026-10-06 09:59:
+  - SYT invitation-issued: {kid: VI/moi-3, owner: /units/VI, alg: EdDSA, spki: $spki VI/moi-3, proof: $proof VI/moi-3, days: 3}
+  - SYT key-revoked: {kid: SYT/2, reason: Hết nhiệm kỳ}
