@@ -43,8 +43,8 @@ PICTURES_BEFORE: Final = {
         "phone-en": Picture("LCA", f"/en{_TASK}", 360, 740, "The plan for 2020 was met"),
     },
     ("SLA", "report-submitted", "2020-11"): {
-        "chair": Picture("LCH", f"{DESK}/LCH", 1280, 1290),
-        "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 1290),
+        "chair": Picture("LCH", f"{DESK}/LCH", 1280, 1620),
+        "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 1620),
     },
     ("LCH", "scoring-closed", "2020-11"): {
         "scores": Picture("LCH", f"{_YEAR}/diem", 1366, 760),
