@@ -55,19 +55,26 @@ def build_commendation_request(data: DocumentData) -> OfficialDocument:
     """Build a unit's request for one commendation, with the achievement."""
     proposal = _active_proposals(data)[data.about]
     data = replace(data, cites_rules=False).as_of_date(proposal.rx)
-    authority, kind = submission_addressee(data.authority_name), _KINDS[proposal.kind]
+    kind = _KINDS[proposal.kind]
+    addressee = submission_addressee(data.authority_name)
+    recipients = ["Như trên"]
     issuer = data.other_awarding_body(proposal.proposed)
+    if issuer == data.cluster_name:
+        # The chair decides on the cluster's own award, and the authority only records it.
+        addressee = data.chair_title_in_full
+        recipients.append(data.authority_name)
+        issuer = None
     return assemble_document(data,
         f"Tờ trình đề nghị {kind}",
-        *unit_document_opening(data, "TTr", "TỜ TRÌNH", f"Về việc đề nghị {kind}", to=authority, unit=proposal.unit),
+        *unit_document_opening(data, "TTr", "TỜ TRÌNH", f"Về việc đề nghị {kind}", to=addressee, unit=proposal.unit),
         *data.unknown_issuer_notices([proposal.proposed]),
         Paragraph(
-            f"{data.unit_full_name(proposal.unit)} kính trình {authority} xem xét, {requested_action(issuer)} "
+            f"{data.unit_full_name(proposal.unit)} kính trình {addressee} xem xét, {requested_action(issuer)} "
             f"{data.formatter.title_or_office_name(proposal.proposed)} cho {_recipient_name(data, proposal)}, đã có thành tích:"
         ),
         *split_paragraphs(end_with_full_stop(proposal.achieved)),
-        Paragraph(f"Kính trình {authority} xem xét{'' if issuer else ', quyết định'}./."),
-        *signature_block(unit_head_signature(data, proposal.unit), recipients=("Như trên",)),
+        Paragraph(f"Kính trình {addressee} xem xét{'' if issuer else ', quyết định'}./."),
+        *signature_block(unit_head_signature(data, proposal.unit), recipients=tuple(recipients)),
     )  # fmt: skip
 
 

@@ -12,6 +12,7 @@ from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     format_percentage,
     remark_on_blank_votes,
+    slips_returned,
 )
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.voting.ballot_queries import ballot_details
@@ -93,8 +94,9 @@ def _describe_vote_counts(data: DocumentData, ballot: Ballot) -> str:
         return (
             f"Có {ballot.returned} đơn vị biểu quyết{written}{remark_on_blank_votes(data, ballot)}."
         )
+    added = f", cộng thêm {ballot.written} ý kiến bằng văn bản" if ballot.written else ""
     return (
-        f"{describe_slips_issued(data, ballot)}; thu về: {ballot.returned}{written}; "
+        f"{describe_slips_issued(data, ballot)}; thu về: {slips_returned(ballot)}{added}; "
         f"hợp lệ: {ballot.valid}; không hợp lệ: {sum(ballot.invalid.values())}."
     )
 

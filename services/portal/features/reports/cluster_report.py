@@ -43,6 +43,7 @@ from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import list_reports
+from services.reporting.projections.year.board import empty_report_positions
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -98,11 +99,12 @@ def build_cluster_report(data: DocumentData) -> OfficialDocument:
 
 
 def _membership_lines(data: DocumentData) -> list[Paragraph]:
-    offices = (("Cụm trưởng", data.officers.chair), ("Cụm phó", data.officers.deputy))
+    chairs = [data.officers.chair] if data.officers.chair else []
+    offices = (("Cụm trưởng", chairs), ("Cụm phó", data.officers.deputies))
     officers = "; ".join(
-        f"{data.apply_cluster_terms(office)} là {data.unit_full_name(unit)}"
-        for office, unit in offices
-        if unit
+        f"{data.apply_cluster_terms(office)} là {' và '.join(map(data.unit_full_name, units))}"
+        for office, units in offices
+        if units
     )
     members = (
         f"{data.cluster_name} gồm {len(data.units):02} đơn vị: {data.join_unit_names(data.units)}."
@@ -111,11 +113,13 @@ def _membership_lines(data: DocumentData) -> list[Paragraph]:
 
 
 def _member_summaries(data: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
+    empty = empty_report_positions(data.read, [data.cycle])
     reports = {
         report["unit"]: report
         for report in list_reports(data.read, data.cycle)
         if (report["kind"], report["state"]) == ("yearly", "submitted")
         and data.precedes_signing(report["rx"])
+        and report["position"] not in empty
     }
     missing = [unit for unit in data.units if unit not in reports]
     received = f"Có {len(reports)}/{len(reports) + len(missing)} đơn vị đã gửi báo cáo năm."

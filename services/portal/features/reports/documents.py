@@ -24,16 +24,21 @@ from services.portal.features.movement.report_sentences import (
     recorded_or_typed,
 )
 from services.portal.features.reports.earlier_results import result_until
-from services.portal.features.reports.figures import PAPER_REPORT_SUMMARY, figure_name
+from services.portal.features.reports.figures import (
+    PAPER_REPORT_SUMMARY,
+    figure_name,
+    sum_earlier_years,
+)
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.scoring.score_queries import list_reports
+from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.pledge.pledge_queries import PledgeTarget, TargetResult
+    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
 _HEADINGS_BY_KIND: Final = {
     "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),
@@ -96,7 +101,7 @@ def _unit_report(data: DocumentData, kind: str) -> OfficialDocument:
         *numbered_sections(
             ("Đặc điểm tình hình", typed("dac-diem", "Đặc điểm tình hình")),
             ("Kết quả thực hiện nhiệm vụ", blocks),
-            ("Kết quả thực hiện giao ước thi đua", target_results(data, until)),
+            ("Kết quả thực hiện giao ước thi đua", target_results(data, until, kind)),
             ("Công tác thi đua, khen thưởng", [
                 *recorded_or_typed(data, "phong-trao", "Tổ chức phong trào thi đua", ()),
                 *recorded_or_typed(data, "dien-hinh", "Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", examples, ""),
@@ -133,20 +138,16 @@ def _half_year_end_date(data: DocumentData) -> date:
     return date(data.year + years, month + 1, 1) - timedelta(days=1)
 
 
-def _format_result(data: DocumentData, target: PledgeTarget, result: TargetResult) -> str:
+def _format_result(data: DocumentData, target: PledgeTarget, value: str, counted: str) -> str:
     """Format a target's result with its unit of measure and, for a multi-year target, the cumulative total."""
     if target.is_pass_fail:
-        return data.formatter.pass_or_fail(result.value)
+        return data.formatter.pass_or_fail(value)
     measure = target.measure if target.measure == "%" else f" {target.measure}"
-    text = f"{data.formatter.number(result.value)}{measure}"
-    return (
-        f"{text} (lũy kế {data.formatter.number(result.counted)})"
-        if target.years == "sum"
-        else text
-    )
+    text = f"{data.formatter.number(value)}{measure}"
+    return f"{text} (lũy kế {data.formatter.number(counted)})" if target.years == "sum" else text
 
 
-def target_results(data: DocumentData, until: date) -> list[Block]:
+def target_results(data: DocumentData, until: date, report_kind: str = "yearly") -> list[Block]:
     """Return the table of the unit's targets and its results up to a day, or nothing if it has no targets."""
     agreed = find_pledge(data.read, data.cycle)
     if agreed is None or not agreed.targets:
@@ -156,11 +157,14 @@ def target_results(data: DocumentData, until: date) -> list[Block]:
         if target.of and data.about not in target.of:
             continue
         asked = data.format_target(target)
-        own = result_until(data, target, until)
-        reached = _format_result(data, target, own) if own else NOTHING
+        own = result_until(data, target, until, report_kind)
+        if own is None:
+            rows.append((f"{place}", target.name_vi, asked, NOTHING, "chưa có số liệu"))
+            continue
+        counted = format_points(own + sum_earlier_years(data, target).get(data.about, 0))
+        reached = _format_result(data, target, format_points(own), counted)
         short = "đang thực hiện" if target.ahead else "chưa đạt"
-        is_met = own and meets_target(own.counted, data.target_value(target), target.sense)
-        met = ("đạt" if is_met else short) if own else "chưa có số liệu"
+        met = "đạt" if meets_target(counted, data.target_value(target), target.sense) else short
         rows.append((f"{place}", target.name_vi, asked, reached, met))
     columns = (
         Column("TT", 10, figures=True),

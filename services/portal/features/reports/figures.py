@@ -35,6 +35,8 @@ class ReportedFigure:
     target: PledgeTarget | None
     values: Mapping[str, Decimal]
     previous: Mapping[str, Decimal]
+    carried_over: Mapping[str, Decimal]
+    """What each unit's earlier years add towards a cumulative target."""
 
     @property
     def is_rate(self) -> bool:
@@ -74,10 +76,28 @@ def collect_reported_figures(data: DocumentData) -> list[ReportedFigure]:
         target = targets.get(code)
         old_code = comparable_code(target, old_targets) if target else code
         previous = old_values.get(old_code, {}) if old_code else {}
+        carried_over = sum_earlier_years(data, target) if target else {}
         figures.append(
-            ReportedFigure(figure_name(code, target), target, values.get(code, {}), previous)
+            ReportedFigure(
+                figure_name(code, target), target, values.get(code, {}), previous, carried_over
+            )
         )
     return figures
+
+
+def sum_earlier_years(data: DocumentData, target: PledgeTarget) -> dict[str, Decimal]:
+    """Return each unit's total over the pledge's earlier years, or nothing unless *target* is cumulative."""
+    if target.years != "sum":
+        return {}
+    agreed = find_pledge(data.read, data.cycle)
+    if agreed is None or agreed.term is None:
+        return {}
+    totals: dict[str, Decimal] = {}
+    for offset in range(agreed.term.first - data.year, 0):
+        _, values = _year_figures(data, data.cycle_at_year_offset(offset), lambda _: True)
+        for unit, value in values.get(target.target, {}).items():
+            totals[unit] = totals.get(unit, 0) + value
+    return totals
 
 
 def comparable_code(target: PledgeTarget, old_targets: Mapping[str, PledgeTarget]) -> str | None:
@@ -267,12 +287,7 @@ def _is_target_met(data: DocumentData, figure: ReportedFigure, unit: str) -> boo
     target = figure.target
     if target is None:
         return False
-    # A target of several years may be measured by the sum with the earlier years.
-    earlier = sum(
-        Decimal(result.counted) - Decimal(result.value)
-        for result in target.results
-        if result.unit == unit
-    )
+    earlier = figure.carried_over.get(unit, 0)
     return meets_target(str(figure.values[unit] + earlier), data.target_value(target), target.sense)
 
 

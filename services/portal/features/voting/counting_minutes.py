@@ -179,8 +179,20 @@ def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
 def slips_issued(read: ReadSnapshot, cycle: str, ballot: Ballot) -> int | None:
     """Return the number of slips issued. An electronic ballot's event counts the whole roll, but only registered units had one."""
     if ballot.mode != "secret":
-        return ballot.issued
+        return _without_written_opinions(ballot, ballot.issued)
     return len(registered_units(read, cycle, ballot.ballot).intersection(ballot.roll))
+
+
+def slips_returned(ballot: Ballot) -> int | None:
+    """Return the number of slips in the box, or of answers in a roll call."""
+    return _without_written_opinions(ballot, ballot.returned)
+
+
+def _without_written_opinions(ballot: Ballot, total: int | None) -> int | None:
+    # A paper ballot's tally counts each written opinion as a slip that was issued and returned.
+    if total is None or ballot.mode != "paper":
+        return total
+    return total - (ballot.written or 0)
 
 
 def describe_slips_issued(data: DocumentData, ballot: Ballot) -> str:

@@ -34,6 +34,7 @@ from services.portal.features.voting.counting_minutes import (
     build_counting_minutes,
     describe_slips_issued,
     remark_on_blank_votes,
+    slips_returned,
 )
 from services.reporting.projections.secret_ballots.secret_queries import registered_units
 from services.reporting.projections.voting.ballots import ballots
@@ -292,7 +293,7 @@ class _MinutesBodyBuilder:
             return ""
         clause = f"; đã tham gia: {ballot.participants}"
         if ballot.mode == "paper" and ballot.written:
-            clause += " (tính theo số phiếu phát ra, kể cả ý kiến bằng văn bản)"
+            clause += " (tính theo số phiếu phát ra và số ý kiến bằng văn bản)"
         elif ballot.mode == "paper":
             clause += " (tính theo số phiếu phát ra)"
         # The quorum counts the units that voted, but this base also counts those that only attended.
@@ -368,11 +369,13 @@ class _MinutesBodyBuilder:
         if self.minutes.secret is not None:
             whys.append("phiếu sai mẫu bị từ chối ngay khi bỏ")
         why = f" ({'; '.join(whys)})" if whys else ""
+        lines.append(describe_slips_issued(self.data, ballot))
+        lines.append(f"Số phiếu thu về: {slips_returned(ballot)}")
+        if ballot.written:
+            lines.append(f"Số ý kiến bằng văn bản được tính thêm: {ballot.written}")
         return (
             *lines,
-            describe_slips_issued(self.data, ballot),
-            f"Số phiếu thu về: {ballot.returned}{written}",
-            f"Số phiếu hợp lệ: {valid}",
+            f"Số phiếu hợp lệ: {valid}{written}",
             f"Số phiếu không hợp lệ: {sum(ballot.invalid.values())}{why}",
         )
 

@@ -19,6 +19,7 @@ from services.portal.features.voting.counting_minutes import (
     build_counting_minutes,
     is_list_ballot,
     slips_issued,
+    slips_returned,
 )
 from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.conference.attendance import changes_during_ballot
@@ -129,6 +130,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "drawn": drawn,
                 "attendance_changes": changes,
                 "issued": slips_issued(read, cycle, item),
+                "returned": slips_returned(item),
                 "is_list": is_list_ballot(read, full, cycle),
             }
             return {**context, "typed": ma, "search": search, "shortest": MIN_PREFIX_LENGTH}

@@ -23,7 +23,10 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
+from thidua.contracts.ballots import VoteCorrected
 from thidua.contracts.remedies import REMEDIES, Remedy, identifying_fields, withdrawn_event_data
+from thidua.contracts.secret_ballots import CredentialRegistered
+from thidua.contracts.units import KeyRotated
 from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
@@ -79,6 +82,10 @@ TRACKED: Final = frozenset(
     and (remedy.correctable or remedy.withdrawn_by or replaces_earlier_event_of_same_type(kind))
 )
 """The event types whose items can be replaced. Votes are not among them, so they add no rows."""
+_ONE_PER_PUBLISHER: Final = frozenset(
+    kind.word() for kind in (CredentialRegistered, VoteCorrected, KeyRotated)
+)
+"""The events that concern their publisher without naming it, so that different units' items have the same key."""
 
 
 def recorded_item_key(data: EventData) -> str:
@@ -208,10 +215,16 @@ def _read_item_histories(read: ReadSnapshot, **equals: object) -> Iterator[Seque
     names = item_events.columns.keys()
     rows = sorted(
         (dict(zip(names, row, strict=True)) for row in read.values(item_events, *names, **equals)),
-        key=lambda row: (row["subject"], row["item"], row["position"]),
+        key=lambda row: (_fact_key(row), row["position"]),
     )
-    for _, history in groupby(rows, key=lambda row: (row["subject"], row["item"])):
+    for _, history in groupby(rows, key=_fact_key):
         yield list(history)
+
+
+def _fact_key(row: Row) -> tuple[str, str, str]:
+    event = row["item"].partition(" ")[0]
+    owner = row["source"] if event in _ONE_PER_PUBLISHER else ""
+    return row["subject"], row["item"], owner
 
 
 def _find_replacements(history: Iterable[Row]) -> Iterator[Replacement]:

@@ -32,6 +32,7 @@ from thidua.deciding.registry import (
     Unit,
     acting_chair,
     acting_deputy,
+    more_deputies,
 )
 
 if TYPE_CHECKING:
@@ -104,12 +105,13 @@ class ActingOfficers:
 
     ``chair`` is the acting chair. ``instead_of`` is the elected chair that it replaces, if that unit has
     merged, left or is not recognised yet. If ``chair`` is ``None``, the authority must appoint a unit.
-    ``deputy`` acts whenever the chair is absent.
+    ``deputy`` acts whenever the chair is absent. It is the last of ``deputies``, which are in order of appointment.
     """
 
     chair: str | None
     deputy: str | None
     instead_of: str | None
+    deputies: tuple[str, ...]
 
 
 def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> ActingOfficers:
@@ -117,7 +119,11 @@ def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> 
     authority, cluster, year = cycle.split("/")
     moment = last_arrival_time(read)
     today = day or (local_day(moment) if moment else date(int(year), 1, 1))
-    organised = find_cluster_organisation(read, cluster, int(year), authority)
+    organisations = {
+        (cluster, number): organised
+        for number in (int(year) - 1, int(year))
+        if (organised := find_cluster_organisation(read, cluster, number, authority))
+    }
     # Only the members and the units that they merged into can hold an office.
     codes = {row["unit"] for row in read.rows(memberships, cluster=cluster)}
     while (
@@ -149,7 +155,7 @@ def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> 
             for row in read.rows(memberships, authority=authority, cluster=cluster)
         ),
         regulations={int(year): rules} if (rules := cycle_regulation(read, cycle)) else {},
-        organisations={(cluster, int(year)): organised} if organised else {},
+        organisations=organisations,
     )
     frame = read_officers_as_cycle_state(read, cycle, day)
     previous_frame = read_officers_as_cycle_state(
@@ -161,7 +167,11 @@ def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> 
     deputy = acting_deputy(registry, frame, previous_frame, today, version)
     elected = frame.chair or previous_frame.chair
     replaced = elected.unit if elected is not None and elected.unit != chair else None
-    return ActingOfficers(chair, None if deputy == chair else deputy, replaced)
+    # Last year's deputies stay until this year has an officer.
+    in_office = frame if frame.chair or frame.deputy else previous_frame
+    newest_first = (deputy, *more_deputies(registry, in_office, today, version))
+    deputies = tuple(unit for unit in reversed(newest_first) if unit and unit != chair)
+    return ActingOfficers(chair, None if deputy == chair else deputy, replaced, deputies)
 
 
 def presiding_units(read: ReadSnapshot, cycle: str) -> dict[str, tuple[str | None, str | None]]:

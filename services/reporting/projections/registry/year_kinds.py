@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.reporting.projections.honours import staff_years
@@ -112,8 +113,28 @@ def event_year_kinds(
     if own := own_year_kind(read, event, subject, data):
         return {own}
     named = [data["cluster"]] if "cluster" in data else data.get("clusters", ())
-    scopes = [f"{subject}/{cluster}" for cluster in named] or [subject]
+    concerned = named or _clusters_formed_by(read, subject, year)
+    scopes = [f"{subject}/{cluster}" for cluster in concerned] or [subject]
     return {kind for scope in scopes for kind in year_kinds_under(read, scope, year)}
+
+
+def _clusters_formed_by(read: ReadSnapshot, authority: str, year: int) -> list[str]:
+    """Return the clusters that were formed by the calendar year in which their *year* ends, or that opened it anyway."""
+    opened = read.memoise(_opened_years)
+    return [
+        cluster
+        for cluster, formed in read.memoise(_years_of_forming).get(authority, {}).items()
+        if formed <= year
+        or year in opened.get((authority, cluster), ())
+        or (formed == year + 1 and cluster_year_kind(read, authority, cluster, year).is_split)
+    ]
+
+
+def _years_of_forming(read: ReadSnapshot) -> dict[str, dict[str, int]]:
+    found: dict[str, dict[str, int]] = {}
+    for authority, cluster, day in read.values(clusters, "authority", "cluster", "valid_from"):
+        found.setdefault(authority, {})[cluster] = date.fromisoformat(day).year
+    return found
 
 
 def _stated_staff_kinds(read: ReadSnapshot) -> dict[str, list[tuple[int, YearKind]]]:

@@ -63,7 +63,7 @@ def read_progress_boards(
     read.preload(units, "unit", codes)
     read.preload(unit_names, "unit", codes)
     get_name_lookup(read).load_listings(cycles)
-    moment, empty = now or last_arrival_time(read), _empty_report_positions(read, cycles)
+    moment, empty = now or last_arrival_time(read), empty_report_positions(read, cycles)
     given = _given_results(read, cycles)
     results = []
     for cycle in cycles:
@@ -87,7 +87,7 @@ def latest_result_position(read: ReadSnapshot, **filters: object) -> int:
     return max(filter(None, positions), default=0)
 
 
-def _empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
+def empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
     """Return the log positions of the reports that have no summary, figures, files or signed copy."""
     empty = read.values(
         reports, "hash", "position", cycle=set(cycles), summary=None, figures={}, evidence=[]
