@@ -1,4 +1,8 @@
-"""A cache for the validators that FastAPI builds for each route's parameters, because the tests make hundreds of sites."""
+"""
+A cache for the validators that FastAPI builds for each route's parameters.
+
+The tests make hundreds of sites. Patch a library only if that saves a tenth of ``make test-all``, as this does.
+"""
 
 from functools import lru_cache
 from types import FunctionType
