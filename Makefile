@@ -17,7 +17,7 @@ SYSTEM := (system or postgres or redis or ballots or foreign)
 IN_PROCESS := not $(SYSTEM) and not $(BROWSER) and not long
 # make test needs only Python. The system and browser suites insist on these programs.
 MISSING := $(foreach program,node openssl,$(if $(shell command -v $(program)),,$(program)))
-EVERYDAY := (everyday or $(IN_PROCESS)) $(foreach program,$(MISSING),and not everyday(needs='$(program)'))
+EVERYDAY := ((everyday and not redis) or $(IN_PROCESS)) $(foreach program,$(MISSING),and not everyday(needs='$(program)'))
 SEEDS ?= $(shell od -An -N3 -tu4 /dev/urandom)
 LONG_RUNS := THIDUA_RULES=300 THIDUA_SWEEP=each THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_CROSSINGS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150 THIDUA_TEST_DOOR_LOGS=3
 LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
