@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING
+from collections import deque
+from typing import TYPE_CHECKING, Final
 
 from services.reporting.database import open_engine, write_transaction
 from services.reporting.empty_tables import copy_empty_tables
@@ -23,6 +24,9 @@ if TYPE_CHECKING:
     from services.reporting.projection import Projection
     from services.reporting.rebuild import PageReader
     from services.reporting.snapshot import ReadSnapshot
+
+_IDLE_ENGINES: Final[deque[Engine]] = deque(maxlen=2)
+"""Disposed engines. They hold no data, but keep their compiled statements, which take a third of a year's replay."""
 
 
 def read_models_as_of(
@@ -53,7 +57,8 @@ def replay_excerpt(
     An entry that depends on one outside the excerpt is skipped. A snapshot is valid until the next is asked for.
     The *planned* entries, which nobody has signed yet, are applied for a stop at the last of them.
     """
-    engine, excerpt = open_engine("sqlite://"), list(entries)
+    excerpt = list(entries)
+    engine = _take_engine()
     try:
         projector = Projector(engine, most_parked=sys.maxsize, is_excerpt=True)
         copy_empty_tables(engine, projector.plan.version)
@@ -70,6 +75,14 @@ def replay_excerpt(
                 yield read
     finally:
         engine.dispose()
+        _IDLE_ENGINES.append(engine)
+
+
+def _take_engine() -> Engine:
+    try:
+        return _IDLE_ENGINES.pop()
+    except IndexError:
+        return open_engine("sqlite://")
 
 
 def _project_until_position(

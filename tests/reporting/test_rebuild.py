@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.as_of import read_models_as_of
+from services.reporting.as_of import read_models_as_of, replay_excerpt
 from services.reporting.database import FencedError, all_generations, read_transaction
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projections import ALL
@@ -183,3 +183,14 @@ def test_a_parked_entry_is_no_hindrance_to_a_rebuild_but_a_new_fault_is(
     with pytest.raises(Exception, match="position 21"):
         rebuild(engine, pages_of(worse))
     assert states(engine) == [(1, "kept"), (2, "live")]
+
+
+def test_a_replay_sees_no_row_of_an_earlier_or_simultaneous_one(year):
+    def count(stop):
+        return [read.count(timeline) for read in replay_excerpt(year.raw, [stop])]
+
+    assert count(30) == [30]
+    for read in replay_excerpt(year.raw, [20]):
+        assert count(10) == [10]
+        assert read.count(timeline) == 20
+    assert count(5) == [5]
