@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import httpx
 
 from services.portal.core.desk.request_context import ROOT
-from tests.bench.baseline import LAST_RELEASE, Baseline, start_interpreter
+from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
 from tests.bench.serving import prepare_data_folder, serving, site_url, tree_cpu_seconds
 from tests.tools.scenarios.many_units import year_of
 from thidua.client._access import ACCESS_HEADER
@@ -36,7 +36,6 @@ if TYPE_CHECKING:
 
 POLL_SECONDS: Final = 3
 VOTING_SECONDS: Final = 10
-MOST_CPU: Final = 1 / 3
 MOST_SECONDS: Final = 5
 _TIMEOUT_SECONDS: Final = 120
 _RESULT: Final = '<p class="what">Kết quả</p>'
@@ -128,7 +127,7 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
     ratio = median(cost.cpu for cost in now) / median(cost.cpu for cost in then)
     report.add(f"hall of {units}, CPU of all processes", "s", [cost.cpu for cost in now])
     report.add(f"… of {LAST_RELEASE}", "s", [cost.cpu for cost in then])
-    report.add("… ratio", "×", [ratio], at_most=MOST_CPU)
+    report.add("… ratio", "×", [ratio], at_most=MOST_GROWTH)
     each_then, each_now = (median(cost.cpu / cost.pages for cost in one) for one in (then, now))
     # A server that cannot keep up is polled less often, which lowers its total.
     report.add("… ratio for each screen rendered", "×", [each_now / each_then])

@@ -22,6 +22,7 @@ from starlette.routing import compile_path
 
 from services.archive.store import SealedLog
 from services.portal.core.desk.request_context import ROOT
+from services.portal.features.secret_ballots.trustee_page import trustee_path
 from services.portal.site import add_site
 from tests.bench.province import AUTHORITY, build_province, unit_code
 from tests.bench.signatures import sample_signatures, verification_us
@@ -76,6 +77,8 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/mo-tep/{'0' * 64}",
 )
 """Pages to which nothing links in the state of the test data."""
+_TRUSTEE_PAGE: Final = trustee_path("{code}", "{authority}/{cluster}/{year}", "{ballot}")
+"""The province has no secret ballot, so the part ``votes`` measures this page instead."""
 _VARIANT_PARAMETERS: Final = ("task", "kind", "section", "group", "tab")
 """The path parameters that select a different page, rather than the same page about something else."""
 _LINK: Final = re.compile(r'<a [^>]*?href="([^"#]+)')
@@ -119,7 +122,7 @@ class _Crawler:
         self._client = httpx.AsyncClient(
             transport=httpx.ASGITransport(site), base_url="http://site"
         )
-        self.uncovered = {route for route in self._patterns if _is_page(route)}
+        self.uncovered = {route for route in self._patterns if _is_page(route)} - {_TRUSTEE_PAGE}
 
     def _kind_of(self, url: str) -> tuple[str, str] | None:
         """Return a URL's route and the name of its kind of page, or ``None`` if it is not to be measured."""
