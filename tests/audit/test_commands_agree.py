@@ -31,6 +31,7 @@ def year(tmp_path_factory):
     return packed, key_fingerprint(policy)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [command.name for command in APP.registered_commands])
 def test_a_zip_file_opens_with_the_fingerprint_and_not_without(year, tmp_path, name):
     packed, fingerprint = year
