@@ -25,6 +25,12 @@ def current_version() -> str:
     return str(project["project"]["version"])
 
 
+def listed_name(release: str) -> str:
+    """Return the name under which a release's read models are listed: an earlier release's, if it changed none."""
+    names = [*FROZEN]
+    return next(name for name in names[names.index(release) :: -1] if name in releases())
+
+
 def as_of_today(release: str, judge: int) -> dict[str, Any]:
     """Return what today's code says about a release and its judge version."""
     return {

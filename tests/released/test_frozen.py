@@ -8,7 +8,7 @@ import re
 import pytest
 
 from services.reporting import releases as listing
-from tests.released.frozen import REPOSITORY, as_of_today, current_version
+from tests.released.frozen import REPOSITORY, as_of_today, current_version, listed_name
 from tests.released.opened import FROZEN
 from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.tlog.prints import releases
@@ -40,7 +40,7 @@ def test_make_golden_never_rewrites_the_read_models_of_a_release(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(listing, "projection_versions", lambda: {"ranking": "changed"})
-    last = [*FROZEN][-1]
+    last = listed_name([*FROZEN][-1])
     assert json.loads(listing.release_versions_json(last))[last] == releases()[last]
 
 

@@ -13,6 +13,7 @@ from services.reporting.fingerprint import projection_versions
 from tests.portal.site.crawler import EVERY, crawled
 from tests.portal.support.sites import site_on
 from tests.released.breaks import covers
+from tests.released.frozen import listed_name
 from tests.released.opened import unpacked
 from thidua.tlog.prints import releases
 
@@ -35,7 +36,7 @@ async def test_every_page_is_there_while_its_read_models_are_replaced(
     engine.dispose()
 
     assert len(pages) > 100
-    outdated = releases()[release] != projection_versions()
+    outdated = releases()[listed_name(release)] != projection_versions()
     assert ("Số liệu đang được tính lại sau khi nâng cấp" in pages["/kiem-tra"].text) is outdated
     assert covers(outcome.json(), json.loads((folder / "served.json").read_bytes())["outcome"])
     assert (prints.status_code, prints.json().get("code")) == (

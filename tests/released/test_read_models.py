@@ -12,6 +12,7 @@ import pytest
 
 from services.reporting.fingerprint import projection_versions
 from services.reporting.releases import RELEASES_FILE, release_versions_json
+from tests.released.frozen import listed_name
 from tests.released.opened import unpacked
 from thidua.tlog.policy import read_policy
 from thidua.tlog.prints import FOLDER, read_prints, releases
@@ -47,7 +48,7 @@ def test_what_a_release_published_names_it(release: str, folder: Path) -> None:
     log = read_policy((folder / "policy.txt").read_text()).log
     notes = [*(folder / "archive" / FOLDER).iterdir()]
     assert notes
-    assert {read_prints(note.read_bytes(), log).release for note in notes} == {release}
+    assert {read_prints(note.read_bytes(), log).release for note in notes} == {listed_name(release)}
 
 
 @pytest.mark.parametrize(
@@ -63,7 +64,7 @@ def test_what_a_release_published_names_it(release: str, folder: Path) -> None:
 def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
     release: str, change: str, eligibility: str | None, folder: Path
 ) -> None:
-    published = releases()[release]
+    published = releases()[listed_name(release)]
     unlike = {
         name: CHANGED
         for name, version in published.items()
@@ -97,6 +98,6 @@ def test_what_a_release_published_stays_comparable_unless_a_new_version_says_why
     release: str,
 ) -> None:
     today = projection_versions()
-    for name, published in releases()[release].items():
+    for name, published in releases()[listed_name(release)].items():
         number, was = (int(one.partition("-")[0]) for one in (today[name], published))
         assert today[name] == published or number > was, name
