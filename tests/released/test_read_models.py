@@ -64,7 +64,8 @@ def test_what_a_release_published_names_it(release: str, folder: Path) -> None:
 def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
     release: str, change: str, eligibility: str | None, folder: Path
 ) -> None:
-    published = releases()[listed_name(release)]
+    listed = listed_name(release)
+    published = releases()[listed]
     unlike = {
         name: CHANGED
         for name, version in published.items()
@@ -72,11 +73,11 @@ def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
     }
     if eligibility is not None:
         unlike["eligibility"] = eligibility
-    told = "; ".join(f"{name}: {unlike[name].format(release)}" for name in sorted(unlike)) or "–"
+    told = "; ".join(f"{name}: {unlike[name].format(listed)}" for name in sorted(unlike)) or "–"
     agree = len(published) - len(unlike)
     code, found = verified_by(change, folder)
     assert (code, found["verdict"], found["count"]) == (0, "holds", agree)
-    said = f"published by release {release}; {agree} read models agree; not compared: {told}"
+    said = f"published by release {listed}; {agree} read models agree; not compared: {told}"
     assert found["en"] == said
 
 
