@@ -6,6 +6,7 @@ import ast
 import re
 import subprocess
 import sys
+import tokenize
 import tomllib
 from importlib import import_module
 from importlib.metadata import entry_points
@@ -82,9 +83,19 @@ def test_a_text_that_a_command_prints_keeps_its_languages_apart():
     assert found == []
 
 
+def module_docstring(path):
+    """Return a module's docstring without parsing the code after it."""
+    with path.open(encoding="utf-8") as source:
+        tokens = tokenize.generate_tokens(source.readline)
+        first = next(one for one in tokens if one.type not in {tokenize.COMMENT, tokenize.NL})
+    if first.type != tokenize.STRING:
+        return ""
+    return ast.get_docstring(ast.parse(first.string))
+
+
 def test_a_module_opens_with_a_sentence_and_has_a_specific_name() -> None:
     for path in SOURCES:
-        opening = ast.get_docstring(parsed(path)) or ""
+        opening = module_docstring(path)
         first = opening.split("\n\n")[0]
         assert len(first.split()) >= 3, place(path)
         assert first.endswith((".", ":")), place(path)
@@ -130,15 +141,12 @@ def test_no_test_is_skipped_mocked_or_waits_by_sleeping(subtests: pytest.Subtest
         if not forbidden.search(path.read_text(encoding="utf-8")):
             continue
         with subtests.test(path=place(path)):
-            tree = parsed(path)
+            nodes = [*ast.walk(parsed(path))]
             polled = {
-                id(call)
-                for loop in ast.walk(tree)
-                if isinstance(loop, ast.While)
-                for call in ast.walk(loop)
+                id(call) for loop in nodes if isinstance(loop, ast.While) for call in ast.walk(loop)
             }
-            guards = {id(call.func) for call in ast.walk(tree) if is_platform_guard(call)}
-            for node in ast.walk(tree):
+            guards = {id(call.func) for call in nodes if is_platform_guard(call)}
+            for node in nodes:
                 if isinstance(node, ast.Attribute) and id(node) not in guards:
                     assert node.attr not in {"skip", "skipif", "importorskip", "xfail"}, node.lineno
                 if isinstance(node, ast.ImportFrom):
@@ -223,7 +231,10 @@ def test_the_first_judge_version_of_every_rule_is_named_in_one_module() -> None:
     defines_one = re.compile(r"^\w+_SINCE\b.*= \d", re.MULTILINE)
     for path in SOURCES:
         text = path.read_text(encoding="utf-8")
-        assert not COMPARES_JUDGE_VERSION_WITH_NUMBER.search(text), place(path)
+        for line in text.splitlines():
+            # The pattern is too slow to try on every line.
+            if "version" in line or "judge" in line:
+                assert not COMPARES_JUDGE_VERSION_WITH_NUMBER.search(line), place(path)
         assert path.name == "_rule_versions.py" or not defines_one.search(text), place(path)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import inspect
 import re
-from functools import reduce
+from functools import cache, reduce
 from importlib import import_module
 from pathlib import Path
 
@@ -22,6 +22,7 @@ from thidua.words.events import EVENTS, event_name
 ROOT = Path(__file__).parents[2]
 
 
+@cache
 def judged(service: str) -> tuple[type[EventData], ...]:
     """The event types, or what several extend, that the dispatch of *service* asks for by class or hands to a topic."""
     module = import_module(f"services.{service}.domain.judge")

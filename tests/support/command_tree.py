@@ -10,10 +10,15 @@ from typing import TYPE_CHECKING
 import typer
 from typer.main import get_command
 
-from thidua.cli.app import app
+from thidua.cli.app import OWN, _build_command_tree, app
 
 if TYPE_CHECKING:
     from click import Command
+
+
+def app_for(name):
+    """Return the application with only one of the library's commands, as ``thidua`` builds it for a run."""
+    return _build_command_tree({name: OWN[name]})
 
 
 def loaded(command: object, name: str) -> Command:

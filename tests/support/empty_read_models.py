@@ -4,7 +4,8 @@ from contextlib import contextmanager
 
 from sqlalchemy import Engine
 
-from services.reporting.database import has_bookkeeping_tables, open_engine
+from services.reporting.as_of import _IDLE_ENGINES, _take_engine
+from services.reporting.database import has_bookkeeping_tables
 from services.reporting.empty_tables import copy_empty_tables
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
@@ -23,11 +24,12 @@ def start_projector(engine):
 @contextmanager
 def snapshot_of(entries):
     """Provide a snapshot of the read models of a log's *entries*."""
-    engine = open_engine("sqlite://")
+    engine = _take_engine()
     start_projector(engine).apply(entries)
     with read_snapshot(engine) as read:
         yield read
     engine.dispose()
+    _IDLE_ENGINES.append(engine)
 
 
 def follow(engine: Engine, year: Entries) -> None:

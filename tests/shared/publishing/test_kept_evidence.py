@@ -7,7 +7,7 @@ from typer.testing import CliRunner
 
 from tests.released.opened import unpacked
 from tests.shared.publishing.pretend import KEY, ORIGIN, PretendDoor, client, payload_of, queue
-from thidua.cli.app import app
+from tests.support.command_tree import app_for
 from thidua.client._receipt_files import read_receipt_files, sign_arrivals
 from thidua.client.outbox import Outbox
 from thidua.client.outbox_store import STORE
@@ -106,7 +106,7 @@ def test_receipts_are_exported_checked_and_countersigned(tmp_path):
     signing = [*own, "--key-file", str(tmp_path / "key.pem"), "--kid", "SOA/1"]
 
     def run(*words):
-        return CliRunner().invoke(app, list(words))
+        return CliRunner().invoke(app_for(words[0]), list(words))
 
     path.write_text(
         run("outbox", "receipts", *own).stdout

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 from typer.testing import CliRunner
 
-from thidua.cli.app import app
+from tests.support.command_tree import app_for
 from thidua.cli.personal import NoValueError
 from thidua.client.personal_data import DisclosureError, read_disclosure
 from thidua.signing import Algorithm, SigningKey
@@ -34,7 +34,9 @@ def commit(tmp_path: Path) -> Callable[..., Result]:
 
     def run(said: str | bytes = NAME, subject: str = "BVHTTDL") -> Result:
         raw = said if isinstance(said, bytes) else said.encode()
-        return CliRunner().invoke(app, [*words, "--subject", subject], input=raw + b"\n")
+        return CliRunner().invoke(
+            app_for(words[0]), [*words, "--subject", subject], input=raw + b"\n"
+        )
 
     return run
 
