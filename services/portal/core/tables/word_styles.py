@@ -37,6 +37,7 @@ class Styles:
             if style.get("default", "0") not in _OFF
         }
         self._inherited: dict[tuple[str | None, ...], Format] = {}
+        self._table_styles: dict[Element | None, str | None] = {}
 
     def lineage(self, kind: str, name: str | None) -> list[Element]:
         """Return a style and those that it is based on, nearest first. An unknown name stands for the default of its *kind*."""
@@ -51,8 +52,11 @@ class Styles:
 
     def format_of(self, run: Element, paragraph: Element, table: Element | None) -> Format:
         """Return a run's properties: its own override those of its character, paragraph and table styles (17.7.2)."""
+        if table not in self._table_styles:
+            # In a table without a style, this search passes every row.
+            self._table_styles[table] = attribute_value(table, "tblPr/tblStyle")
         names = (
-            attribute_value(table, "tblPr/tblStyle"),
+            self._table_styles[table],
             attribute_value(paragraph, "pPr/pStyle"),
             attribute_value(run, "rPr/rStyle"),
         )
