@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections import deque
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.database import open_engine, write_transaction
@@ -16,7 +17,7 @@ from services.reporting.snapshot import read_snapshot
 from thidua.errors import LogCorruptError
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Sequence
+    from collections.abc import Generator, Iterable, Iterator, Sequence
 
     from sqlalchemy import Engine
 
@@ -58,8 +59,7 @@ def replay_excerpt(
     The *planned* entries, which nobody has signed yet, are applied for a stop at the last of them.
     """
     excerpt = list(entries)
-    engine = _take_engine()
-    try:
+    with scratch_engine() as engine:
         projector = Projector(engine, most_parked=sys.maxsize, is_excerpt=True)
         copy_empty_tables(engine, projector.plan.version)
         projector.start()
@@ -73,16 +73,20 @@ def replay_excerpt(
                     rows.flush()
             with read_snapshot(engine) as read:
                 yield read
+
+
+@contextmanager
+def scratch_engine() -> Iterator[Engine]:
+    """Provide an engine with an empty in-memory database, which is discarded on exit."""
+    try:
+        engine = _IDLE_ENGINES.pop()
+    except IndexError:
+        engine = open_engine("sqlite://")
+    try:
+        yield engine
     finally:
         engine.dispose()
         _IDLE_ENGINES.append(engine)
-
-
-def _take_engine() -> Engine:
-    try:
-        return _IDLE_ENGINES.pop()
-    except IndexError:
-        return open_engine("sqlite://")
 
 
 def _project_until_position(

@@ -4,7 +4,7 @@ from contextlib import contextmanager
 
 from sqlalchemy import Engine
 
-from services.reporting.as_of import _IDLE_ENGINES, _take_engine
+from services.reporting.as_of import scratch_engine
 from services.reporting.database import has_bookkeeping_tables
 from services.reporting.empty_tables import copy_empty_tables
 from services.reporting.projector import Projector
@@ -24,12 +24,10 @@ def start_projector(engine):
 @contextmanager
 def snapshot_of(entries):
     """Provide a snapshot of the read models of a log's *entries*."""
-    engine = _take_engine()
-    start_projector(engine).apply(entries)
-    with read_snapshot(engine) as read:
-        yield read
-    engine.dispose()
-    _IDLE_ENGINES.append(engine)
+    with scratch_engine() as engine:
+        start_projector(engine).apply(entries)
+        with read_snapshot(engine) as read:
+            yield read
 
 
 def follow(engine: Engine, year: Entries) -> None:
