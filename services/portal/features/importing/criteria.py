@@ -291,6 +291,7 @@ class _CriteriaReader:
 
     def _add_items(self, part: Node, kind: Literal["bonus", "minus"]) -> None:
         """Make an item of each line that states its points."""
+        self._leave_unread(_cells_beside(self._source[part]))
         for node in part.children:
             item, below = self._source[node], [self._source[other] for other in node.walk()]
             if below and (not item.has_points or any(row.has_points for row in below)):
@@ -304,8 +305,14 @@ class _CriteriaReader:
                     f"“{quoted(item.name)}” does not become an item: type its points in the general bonus or minus row.",
                 )
 
+    def _leave_unread(self, cells: Iterable[Cell]) -> None:
+        """Ask about text beside bonus and minus points, which, unlike a criterion, keep no guidance."""
+        for cell in cells:
+            table = self._account.tables[cell.grid.number]
+            self._account.leave_unread(table.column_name(cell.column), [cell])
+
     def _adjustment_item(
-        self, item: Item, remarks: Iterable[Item], kind: Literal["bonus", "minus"]
+        self, item: Item, remarks: Sequence[Item], kind: Literal["bonus", "minus"]
     ) -> AdjustmentItem | None:
         """Return a line's item. Its figure is a ceiling, and only its wording can fix the points."""
         lines = [line for row in (item, *remarks) for line in (row.name, *row.guidance)]
@@ -324,6 +331,9 @@ class _CriteriaReader:
         if stated - {points, maximum} or (points and maximum and points > maximum):
             points = None
         is_open = maximum and not (each or is_repeated or item.is_cap)
+        if not is_open:
+            beside = _cells_beside(item, *remarks)
+            self._leave_unread(cell for cell in beside if not _POINTS.search(cell.text))
         if is_open and not all(map(is_none_mark, lines[1:])) and self._is_for_each_time(item):
             points, maximum = maximum, None
         if not (points or maximum) or (kind == "bonus" and (item.points or 0) < 0):
@@ -623,6 +633,10 @@ class _CriteriaReader:
                 f"Mã tiêu chí trong tệp được ghi lại theo cách đánh số của sổ: {listed}.",
                 f"The file's codes of criteria are rewritten: {listed}.",
             )
+
+
+def _cells_beside(*items: Item) -> list[Cell]:
+    return [cell for item in items if item.row for cell in item.row.cells(GUIDANCE)]
 
 
 def _points_of(rows: Iterable[Item]) -> list[Decimal]:

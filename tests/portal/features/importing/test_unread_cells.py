@@ -170,6 +170,23 @@ def test_items_with_text_beside_them_are_one_choice(answer, expected):
     assert (found, review.doubts) == ([*expected, (None, 9)], {})
 
 
+@pytest.mark.parametrize("part", ["ĐIỂM THƯỞNG", "ĐIỂM TRỪ"])
+@pytest.mark.parametrize("line", range(5))
+def test_a_remark_beside_bonus_or_minus_points_needs_a_choice(part, line):
+    lines = [
+        f"II|{part}|10",
+        "1|Về báo cáo|",
+        "1.1|Báo cáo tháng|Tối đa 5",
+        "1.2|Mỗi báo cáo quý|2",
+        "2|Trường hợp khác|",
+    ]
+    lines[line] += "|Năm nay không áp dụng"
+    source = "\n".join(["TT|Nội dung|Điểm chuẩn|Ghi chú", "I|Nhiệm vụ|100", *lines])
+    [choice] = choices(review_of(read_criteria, source))
+    assert list(choice.unread) == ["Năm nay không áp dụng"]
+    assert review_of(read_criteria, source, {choice.key: "co"}).is_complete
+
+
 @pytest.mark.parametrize("answers", [{}, {"dong/0/0": "-"}])
 @pytest.mark.parametrize(
     "title",
