@@ -33,6 +33,7 @@ from redis.exceptions import TimeoutError as RedisTimeoutError
 
 from thidua.log._replication import ReplicatedRedis
 from thidua.service._background import BackgroundTask
+from thidua.service._redis_connections import ClosedSocketMixin, translate_closed_sockets
 from thidua.service.tasks import ended
 
 if TYPE_CHECKING:
@@ -70,7 +71,7 @@ def newest_primary(reports: Iterable[PrimaryReport], current: Address | None) ->
     return current if newest is None else newest.address
 
 
-class _PrimaryConnection(SentinelManagedConnection):
+class _PrimaryConnection(ClosedSocketMixin, SentinelManagedConnection):
     """A connection that reports every symptom of a failover as a connection error, which callers retry."""
 
     async def connect(self) -> None:
@@ -85,14 +86,6 @@ class _PrimaryConnection(SentinelManagedConnection):
         await super()._connect()  # type: ignore[no-untyped-call]  # as above
         if self._is_stale():
             self.abort()
-
-    async def send_packed_command(self, *args: Any, **kwargs: Any) -> None:
-        """Send a command to the server."""
-        try:
-            await super().send_packed_command(*args, **kwargs)
-        except RuntimeError as error:
-            # This is how uvloop reports a write to an aborted socket.
-            raise RedisConnectionError("the connection to the Redis primary was closed") from error
 
     async def read_response(self, *args: Any, **kwargs: Any) -> Any:
         """Return the server's next reply."""
@@ -140,6 +133,8 @@ class PrimaryPool(SentinelConnectionPool):
             connection_class=_PrimaryTlsConnection if url.uses_tls else _PrimaryConnection,
             **options | {"socket_connect_timeout": CONNECT_SECONDS} | url.primary_options,
         )
+        for sentinel in self.sentinel_manager.sentinels:
+            translate_closed_sockets(sentinel)
         self.url = url
         self._pollers: list[asyncio.Task[None]] = []
         self._reports: dict[Address, PrimaryReport] = {}
@@ -184,12 +179,14 @@ class PrimaryPool(SentinelConnectionPool):
 
     def replica_client(self, address: Address) -> Redis:
         """Create a client of one replica, with the primary's credentials."""
-        return Redis(
+        client = Redis(
             host=address[0],
             port=address[1],
             ssl=self.url.uses_tls,
             **_SHORT_TIMEOUTS | self.url.primary_options,
         )
+        translate_closed_sockets(client)
+        return client
 
     def abort_connections(self) -> None:
         """Close every connection at once, including those that are in use."""

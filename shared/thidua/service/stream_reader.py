@@ -27,6 +27,7 @@ from redis.exceptions import TimeoutError as RedisTimeoutError
 from thidua.errors import RetryError, StopError
 from thidua.log._replication import ReplicatedRedis
 from thidua.log.names import parse_stream_id
+from thidua.service._redis_connections import translate_closed_sockets
 from thidua.service._sentinel import SentinelUrl, is_sentinel_url
 from thidua.service._sentinel_client import SentinelBroker, new_sentinel_client
 from thidua.service.logs import in_trace
@@ -87,7 +88,9 @@ def new_client(url: str) -> Redis:
     options: dict[str, Any] = {"retry": Retry(NoBackoff(), 0), "protocol": 2, **_timeouts()}
     if is_sentinel_url(url):
         return new_sentinel_client(SentinelUrl.parse(url), **options)
-    return Redis.from_url(url, **options)
+    client = Redis.from_url(url, **options)
+    translate_closed_sockets(client)
+    return client
 
 
 def _timeouts() -> dict[str, float]:
