@@ -89,7 +89,7 @@ async def test_a_subscriber_behind_the_bound_fills_the_gap_from_the_feed(log, re
 async def test_a_stream_that_redis_lost_is_filled_again_once_it_is_created(log, redis):
     streams = publisher(log, redis)
     await streams.publish()
-    await redis.flushall()
+    await redis.flushdb()
     await redis.xgroup_create(STREAM, "group", mkstream=True)
     await streams.publish()
     assert [event.position for event in await unread(redis)] == log.accepted

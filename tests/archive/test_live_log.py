@@ -71,7 +71,7 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
         )
         assert compute_fingerprints(engine) == compute_fingerprints(told)
         assert await keeper.open_gate_if_safe()
-        await client.flushall()
+        await client.flushdb()
         assert not await keeper.open_gate_if_safe()
         assert not (await log.gate()).is_open
         assert projecting.running

@@ -98,7 +98,7 @@ def test_another_log_is_never_founded_over_one_that_is_there(found: Any, redis_u
 def test_a_log_that_was_lost_is_not_founded_anew(found: Any, redis_url: str) -> None:
     found("--once")
     with redis.Redis.from_url(redis_url) as client:
-        client.flushall()
+        client.flushdb()
     done = found("--once")
     assert done.exit_code == 1
     assert "khôi phục" in done.output

@@ -156,7 +156,7 @@ async def test_a_door_does_not_wait_for_entries_that_the_log_has_lost(
     await put(client, signed.entries[:30])
     door = reading(client)
     await door.catch_up()
-    await client.flushall()
+    await client.flushdb()
 
     async with asyncio.timeout(PATIENCE):
         await door.on_log_entries([("31-0", {b"e": signed.entries[30]})])

@@ -10,8 +10,8 @@ from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
 import pytest
-import redis
 
+from thidua.testing import _scratch_redis
 from thidua.testing.servers import Server, postgres_server, redis_server
 
 if TYPE_CHECKING:
@@ -36,16 +36,20 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 @pytest.fixture(scope="session")
 def running_redis() -> Iterator[Server]:
     """Provide the Redis server shared by the test session."""
-    with redis_server() as server:
+    with redis_server() as server, _scratch_redis.borrow(server):
         yield server
 
 
 @pytest.fixture
 def redis_url(running_redis: Server, request: pytest.FixtureRequest) -> str:
-    """Flush the session's Redis, even one configured in the environment, and return its URL."""
+    """
+    Return the URL of an empty Redis database.
+
+    On the server of ``THIDUA_TEST_REDIS_URL``, only that URL's database is emptied. The test fails instead
+    if the database held keys before the tests first used it.
+    """
     _record_server(request, "Redis", running_redis)
-    with redis.Redis.from_url(running_redis.url) as client:
-        client.flushall()
+    _scratch_redis.empty(running_redis)
     return running_redis.url
 
 

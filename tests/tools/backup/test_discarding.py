@@ -143,7 +143,7 @@ def test_a_real_log_in_which_others_have_spoken_is_never_given_up_but_a_sandbox_
         assert refused.exit_code == 1, refused.output
         assert REAL in refused.output
         assert founded.left() == before
-        client.flushall()
+        client.flushdb()
     (founded.home / RECORD).unlink()
     founded.found(TRIAL)
     assert founded.discard("--yes").exit_code == 0

@@ -82,7 +82,7 @@ def test_it_comes_back_with_its_ids_arrivals_and_bytes(redis_url: str) -> None:
         fill(client)
         beyond = taken(redis_url, 3)
         before = [client.xrange(name) for name in (N.receipts("LCA"), N.answers)]
-        client.flushall()
+        client.flushdb()
         client.hset(N.offsets, mapping={"inbox:units": "900-0", "last:units": "900"})
 
         async def put(log: RedisLog) -> None:
