@@ -48,6 +48,8 @@ jobs:
         include:
           - target: test-all
           - target: test-system
+            # The test of a full disk mounts a small file system in its own namespace.
+            options: --privileged
           - target: test-browser
           - target: test-failover
             arguments: --short
