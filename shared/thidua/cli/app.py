@@ -6,6 +6,8 @@ Only the requested subcommand is imported, so ``thidua verify`` needs no broker 
 
 from __future__ import annotations
 
+import atexit
+import gc
 import sys
 from contextlib import suppress
 from importlib import import_module
@@ -20,6 +22,7 @@ from thidua.cli._terminal import echo, language_from_flag
 from thidua.cli.summaries import summary
 from thidua.errors import ThiduaError
 from thidua.operating_system import write_every_letter
+from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -49,6 +52,9 @@ OWN: Final = {
 
 def main() -> None:
     """Run the command line, reporting errors that the user can fix without a traceback."""
+    collect_seldom()
+    # Python would otherwise examine every object once more, only to end the process.
+    atexit.register(gc.freeze)
     write_every_letter(sys.stdout, sys.stderr)
     with language_from_flag(sys.argv[1:]) as arguments:
         sys.argv[1:] = arguments

@@ -1,4 +1,4 @@
-"""Garbage collector tuning for long-running processes, whose objects mostly live until exit."""
+"""Garbage collector tuning for services and commands, whose objects mostly live until exit."""
 
 from __future__ import annotations
 
