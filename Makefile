@@ -15,6 +15,9 @@ export PYTHONDONTWRITEBYTECODE :=
 BROWSER := (page or desk)
 SYSTEM := (system or postgres or redis or ballots or foreign)
 IN_PROCESS := not $(SYSTEM) and not $(BROWSER) and not long
+# A marker whose tests the slow, system and browser suites leave out. Only the command line can set it, as .ci/run does.
+WITHOUT :=
+SELECTED := $(if $(WITHOUT),and not $(WITHOUT))
 # make test needs only Python. The system and browser suites insist on these programs.
 MISSING := $(foreach program,node openssl,$(if $(shell command -v $(program)),,$(program)))
 EVERYDAY := ((everyday and not redis) or $(IN_PROCESS)) $(foreach program,$(MISSING),and not everyday(needs='$(program)'))
@@ -91,7 +94,7 @@ test: server
 	@PYTHONHASHSEED=0 $(BIN)/python -m pytest -q $(WORKERS) --everyday -m "$(EVERYDAY)" $(ARGS)
 
 test-all: server $(if $(ARGS),,test)
-	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(IN_PROCESS)$(if $(ARGS),, and slow and not everyday)" $(ARGS)
+	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(IN_PROCESS)$(if $(ARGS),, and slow and not everyday) $(SELECTED)" $(ARGS)
 
 # Every seed runs, even after a failure. To repeat a failure, pass the seed that is printed before it.
 test-search: servers
@@ -109,11 +112,11 @@ ifeq ($(ARGS),)
 	@npm install --silent --no-package-lock --no-save --ignore-scripts --prefix $(VENV)/npm @asyncapi/parser@3.6.6
 	@NODE_PATH=$(VENV)/npm/node_modules node tests/system/parse_asyncapi.cjs services/asyncapi.json
 endif
-	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(SYSTEM) and not $(BROWSER) and not long" $(ARGS)
+	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(SYSTEM) and not $(BROWSER) and not long $(SELECTED)" $(ARGS)
 
 test-browser: server
 	@$(call require,node,nodejs); $(call require,belenios-tool,belenios-tool); command -v chromium-headless-shell >/dev/null || $(call require,chromium,chromium-headless-shell)
-	@THIDUA_DESK=short $(BIN)/python -m pytest -q -m "$(BROWSER) and not long" $(ARGS)
+	@THIDUA_DESK=short $(BIN)/python -m pytest -q -m "$(BROWSER) and not long $(SELECTED)" $(ARGS)
 
 test-long: servers $(if $(ARGS),,test-search)
 	@$(LONG_RUNS) $(BIN)/python -m pytest -q --timeout 1800 $(or $(ARGS),$(LONG_TESTS))
