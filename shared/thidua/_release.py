@@ -5,7 +5,6 @@ from __future__ import annotations
 from importlib.metadata import version
 
 from thidua._language import Bilingual
-from thidua.deciding.judge_versions import NEWEST
 
 
 def development_warning() -> Bilingual | None:
@@ -14,8 +13,8 @@ def development_warning() -> Bilingual | None:
     if ".dev" not in installed:
         return None
     return Bilingual(
-        f"Cảnh báo: {installed} là bản đang phát triển. Quy tắc của phiên bản xét {NEWEST} còn có thể thay đổi, "
-        "nên sổ ghi theo quy tắc này có thể không kiểm lại được bằng bản sau. Với sổ thật, hãy cài một bản phát hành.",
-        f"Warning: {installed} is a development version. The rules of judge version {NEWEST} may still change, "
-        "so a log that follows them may fail verification under a later version. For a real log, install a release.",
+        f"Cảnh báo: {installed} là bản đang phát triển. Quy tắc và dữ liệu mới của bản này còn có thể thay đổi, "
+        "nên sổ do bản này ghi có thể không kiểm lại được bằng bản sau. Với sổ thật, hãy cài một bản phát hành.",
+        f"Warning: {installed} is a development version. Its new rules and data may still change, "
+        "so a log that it writes may fail verification under a later version. For a real log, install a release.",
     )

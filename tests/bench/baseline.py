@@ -22,6 +22,7 @@ COMMITS: Final = {
     "0.6.0": "3192cd96",
     "0.7.0": "a22ae6d2",
     "0.8.0": "9011f49c",
+    "0.9.0": "4137f1e7",
 }
 LAST_RELEASE: Final = [*COMMITS][-1]
 MOST_GROWTH: Final = 1.1

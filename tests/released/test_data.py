@@ -220,7 +220,7 @@ def test_its_log_moves_to_todays_judge_version(
     assert asked.exit_code == 0, asked.output
     newer = range(JUDGE_VERSIONS[release] + 1, NEWEST + 1)
     assert all(change.vi in asked.stderr for version in newer for change in CHANGES[version])
-    assert "may still change" in asked.stderr
+    assert ("may still change" in asked.stderr) == bool(newer)
     assert "may still change" not in again.stderr
     assert told.exit_code == 0, told.output
     assert [one["judge"] for one in json.loads(told.stdout)["activated"]] == [

@@ -10,45 +10,25 @@ import pytest
 from lxml import html
 
 from services.portal.core.workspace.draft import parse_draft
-from services.tools.operations.init import plan_new_log
 from services.tools.scenarios.sandbox import JUDGES
 from tests.portal.features.honours.example import DECIDED, Clerk, edited, publish, serials, words_of
 from tests.portal.features.workspace.office import Office, text_of
-from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
+from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
+from tests.released.resumed_desk import ResumedDesk, policy_of
 from tests.released.write_cursor import deliver_until
-from tests.support.played import ResumedDoor
 from thidua.audit._honours import read_workbook
 from thidua.audit.checks import Verdict
-from thidua.audit.verified_archive import hold
-from thidua.audit.verifying import Task, policy_in, verify
+from thidua.audit.verifying import Task, verify
 from thidua.client.door_client import Publisher
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.log.entry import read_entry
-from thidua.service.embedded_redis import free_port
 from thidua.signing import parse_jws
 from thidua.tlog._key_fingerprint import read_claimed_policy
 
 # New events must arrive after the recorded ones, which may be later than the fixed date.
 pytestmark = pytest.mark.real_clock
-
-
-class ResumedDesk(OpenDesk):
-    """Today's desk on a recorded log and its keys."""
-
-    def __init__(self, recording, folder):
-        self.port, self.is_sandbox = free_port(), False
-        self.founding = plan_new_log(
-            recording, origin=ORIGIN, authority=AUTHORITY, name_vi="Bộ", name_en=None, rx_ms=0
-        )
-        archive = hold(recording / "archive", policy_of(recording))
-        self.door = ResumedDoor(self.founding, [raw for _, raw in archive.entries()])
-        self._open(folder)
-
-
-def policy_of(recording):
-    return policy_in(recording / "policy.txt", recording / "archive")
 
 
 @pytest.fixture(params=releases_with("desk"))

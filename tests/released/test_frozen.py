@@ -32,7 +32,7 @@ def test_every_release_is_frozen() -> None:
 def test_only_a_development_version_has_an_open_judge_version() -> None:
     last_released = max(release["judge"] for release in FROZEN.values())
     is_development = ".dev" in current_version()
-    assert last_released + is_development == NEWEST
+    assert last_released <= NEWEST <= last_released + is_development
     assert CHANGES[last_released]
 
 

@@ -39,6 +39,7 @@ from tests.released.drafts import request_draft
 from tests.released.links import linked_addresses, table_headings
 from tests.released.listings import write_listing
 from tests.released.mistakes import played_with_mistakes
+from tests.released.write_browser import record_browser
 from tests.released.write_cursor import record_cursor
 from tests.released.write_desk import record_decisions, record_desk
 from tests.released.write_details import record_details
@@ -363,6 +364,13 @@ def cursor(folder: Path, target: Path) -> None:
     pack(packed, target / "cursor.tar.xz")
 
 
+def browser_stores(folder: Path, target: Path) -> None:
+    """Write what a browser keeps of a secret ballot, its file of receipts, and their log."""
+    (packed := folder / "browser").mkdir()
+    record_browser(folder / "work", packed)
+    pack(packed, target / "browser.tar.xz")
+
+
 def run(app: Any, *arguments: str) -> str:
     """Run a command that must succeed, and return its standard output."""
     result = CliRunner().invoke(app, arguments)
@@ -373,7 +381,7 @@ def run(app: Any, *arguments: str) -> str:
 
 WRITERS = {
     writer.__name__: writer
-    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions, details, sign_in, cursor)
+    for writer in (system, custody, scenarios, secret_year, vault, keys, installation, desk, decisions, details, sign_in, cursor, browser_stores)
 }  # fmt: skip
 
 

@@ -6,11 +6,8 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.audit.both_verifiers import as_saved_by_a_browser
-from tests.portal.support.open_desk import OpenDesk
+from tests.portal.support.signing_desk import SigningDesk
 from tests.portal.support.sitting import open_keys
-from thidua.client.receipts import DOOR_KID, ReceiptClaims, sign_receipt
-from thidua.log.entry import read_entry
-from thidua.signing import parse_jws
 
 pytestmark = pytest.mark.page
 CYCLE = "BVHTTDL/BGPB/2020"
@@ -21,20 +18,6 @@ SEND = """async (event) => {
   await signAndSend({ door: "", origin, event: { id: crypto.randomUUID(), ...event } }, await openStoredKey(root));
 }"""
 LOOK = "import('/ban-lam-viec/tep/receipt_export.js').then((module) => module.hasReceiptsToOffer(document.getElementById('receipt-offer').dataset.occasion))"
-
-
-class SigningDesk(OpenDesk):
-    """A site whose door signs its receipts. ``kept`` has each event that it was sent, and its receipt."""
-
-    kept = ()
-
-    def _judged(self, jws):
-        status, answer = super()._judged(jws)
-        entry = read_entry(answer["position"], self.door.raw[answer["position"] - 1])
-        claims = ReceiptClaims.of(self.founding.origin, parse_jws(jws).hash, entry)
-        receipt = sign_receipt(claims, self.founding.services["door"], DOOR_KID)
-        self.kept += (jws, receipt)
-        return status, {**answer, "signed_receipt": receipt}
 
 
 def sign_next_line(page, desk):
