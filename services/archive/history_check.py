@@ -9,7 +9,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.gatekeeper import has_commit_point
 from services.reporting.database import has_bookkeeping_tables
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.log import read_entry
 from thidua.signing import parse_jws

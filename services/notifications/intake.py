@@ -23,7 +23,7 @@ from services.notifications.store import (
     notices,
     set_variable,
 )
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.snapshot import read_snapshot
 from thidua.client.feed import GapFiller, HistoryLostError
 from thidua.clock import to_ms

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from services.notifications.deadlines import is_digest_due, write_digests
 from services.notifications.news import ready_subjects, write_news
-from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.registry.units import units
 from services.reporting.snapshot import read_snapshot
 from thidua.clock import local_day

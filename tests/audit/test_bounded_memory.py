@@ -6,7 +6,7 @@ from tempfile import TemporaryFile
 import pytest
 
 from services.reporting import fingerprint
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain.evidence import EventWithDocumentToSign
 from tests.support.paths import SEED

@@ -11,7 +11,8 @@ from services.reporting.as_of import read_models_as_of, replay_excerpt
 from services.reporting.database import FencedError, all_generations, read_transaction
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projections import ALL
-from services.reporting.projections.log.timeline import log_position_at_time, timeline
+from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.log.timeline import log_position_at_time
 from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projector import Projector

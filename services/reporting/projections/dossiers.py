@@ -19,7 +19,7 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.rulebook.rules import (
     calendar_years,
     cycle_regulation,

@@ -15,7 +15,7 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 

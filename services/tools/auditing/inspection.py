@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.features.documents.filed_papers import FiledPapers
-from services.reporting.projections.log.timeline import timeline, timeline_entries_at_positions
+from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.year.cycles import all_cycles
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import flag_outdated_results

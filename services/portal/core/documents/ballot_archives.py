@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from sqlalchemy import select
 
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.secret_ballots.secret_ballots import secret_votes
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

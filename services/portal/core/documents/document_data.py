@@ -14,7 +14,7 @@ from services.portal.core.documents.names import join_names
 from services.portal.core.documents.signers import title_issuer
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import cluster_report
-from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.recording.offices import Office, find_office
 from services.reporting.projections.registry.unit_queries import (

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.rendering.formatting import Formatter
 from services.reporting.as_of import replay_excerpt
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.registry.units import authorities
 
 if TYPE_CHECKING:

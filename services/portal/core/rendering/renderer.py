@@ -26,7 +26,7 @@ from services.portal.core.rendering.navigation import (
 )
 from services.portal.core.rendering.page_route import current_address
 from services.portal.core.rendering.page_tables import Column, PageTable, TableCell
-from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.registry.units import authorities
 from thidua.clock import format_instant
 from thidua.contracts._declared import BY_WORD

@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
 from services.portal.core.field_names import check_field_names
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from thidua.contracts import wire_names
 from thidua.contracts._subject import parse_subject
 from thidua.deciding._steps import Step, step_key

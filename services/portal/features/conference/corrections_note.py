@@ -39,7 +39,7 @@ from services.reporting.projections.log.corrections import (
     list_corrections,
     list_replacements,
 )
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.scoring.ranking import rankings
 from services.reporting.projections.typing_errors import list_typing_errors, typing_error_positions

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from services.reporting.authority_work import Chore
 from services.reporting.projections.dossiers import dossiers
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.recording.records import paper_records
 from services.reporting.projections.year.cycles import cycles

@@ -23,7 +23,7 @@ from services.portal.features.importing.preview import (
     ImportSetting,
     Preview,
 )
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.registry.imported_awards import list_imported_awards
 from services.reporting.projections.registry.year_kinds import is_among_schools
 from thidua.clock import local_day

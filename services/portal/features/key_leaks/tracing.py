@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Final, Literal
 
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from thidua.client._key_leak import Credential, KeyLeak
 from thidua.clock import format_instant, local_day
 from thidua.contracts import units as u

@@ -11,9 +11,9 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.reporting.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.log.search_index import search_entries
 from services.reporting.projections.log.search_queries import withheld_positions_in_index
-from services.reporting.projections.log.timeline import last_arrival_time
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

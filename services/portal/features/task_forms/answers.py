@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.desk.submissions import submissions_at_positions
-from services.reporting.projections.log.timeline import find_timeline_entry, timeline
+from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import wire_names
 from thidua.contracts._declared import ABOUT
 

@@ -9,8 +9,9 @@ from sqlalchemy import case, func, select
 
 from services.reporting.full_text import build_match_condition
 from services.reporting.name_order import name_key
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.search_index import search_entries, search_names
-from services.reporting.projections.log.timeline import timeline, timeline_entries_at_positions
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.registry.units import clusters, unit_names
 from services.reporting.search_tokens import contains_phrase, event_type_token, tokenise
 from thidua.words.events import EVENTS, event_name

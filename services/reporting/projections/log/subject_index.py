@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy import Text, case, cast, func, select
 
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.parked import parked
-from services.reporting.projections.log.timeline import timeline
 from thidua.clock import parse_instant
 from thidua.contracts import wire_names
 from thidua.deciding.state import touching

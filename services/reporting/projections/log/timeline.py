@@ -20,21 +20,11 @@ from sqlalchemy import (
     values,
 )
 
-from services.reporting.columns import (
-    code_column,
-    define_table,
-    event_hash_column,
-    integer_column,
-    json_column,
-    mark_log_order_dependent,
-    position_column,
-    text_column,
-    timestamp_column,
-)
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.log.corrections import Replacement, replacements_at_positions
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.parked import parked
 from services.reporting.projections.log.refused import refusals
 from services.reporting.projections.log.timeline_sentences import (
@@ -73,26 +63,6 @@ if TYPE_CHECKING:
     from thidua.words._years import YearKind
     from thidua.words.terms import Terms
 
-timeline = define_table(
-    "timeline",
-    "Mọi mục của nhật ký",
-    "Every entry of the log",
-    position_column(key=True),
-    timestamp_column("rx"),
-    timestamp_column("time", "thời điểm bên gửi ghi", "time the publisher states"),
-    code_column("outcome"),
-    code_column("type", index=True),
-    code_column("subject", index=True),
-    code_column("unit"),
-    text_column("source"),
-    code_column("kid"),
-    mark_log_order_dependent(integer_column("seq")),
-    mark_log_order_dependent(text_column("id")),
-    code_column("code"),
-    json_column("facts"),
-    event_hash_column(),
-    appended=True,
-)
 _HASH_PREFIX_LENGTH: Final = 4
 """
 The number of leading hash characters that are indexed.
@@ -272,16 +242,6 @@ def find_events_by_id_prefix(
         columns.id.startswith(prefix, autoescape=True),
     )
     return [RecordedId(*row) for row in read.connection.execute(query.order_by(columns.position))]
-
-
-def last_arrival_time(read: ReadSnapshot) -> datetime | None:
-    """Return the arrival time of the last log entry, which the read models treat as the current time."""
-    return read.memoise(_read_last_arrival_time)
-
-
-def _read_last_arrival_time(read: ReadSnapshot) -> datetime | None:
-    row = read.newest_rows(timeline, "position", most=1)
-    return parse_instant(row[0]["rx"]) if row else None
 
 
 def log_position_at_time(read: ReadSnapshot, moment: datetime) -> int:

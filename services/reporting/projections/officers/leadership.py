@@ -18,7 +18,7 @@ from services.reporting.columns import (
     text_column,
 )
 from services.reporting.projection import Projection
-from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.officers.officers import read_officers_as_cycle_state
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.registry.units import memberships, units

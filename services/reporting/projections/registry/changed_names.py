@@ -14,7 +14,7 @@ from sqlalchemy import func, select
 
 from services.reporting.columns import code_column, define_table, json_column, position_column
 from services.reporting.projection import Projection
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.registry.units import memberships
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

@@ -9,7 +9,7 @@ from services.reporting.progress import Board, CycleRecords, Extension, cycle_pr
 from services.reporting.projections import inspections
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.evidence.signed_papers import signed_papers
-from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.pledge.pledge_queries import is_result_for
 from services.reporting.projections.pledge.pledges import drafts
 from services.reporting.projections.pledge.pledges import results as target_results

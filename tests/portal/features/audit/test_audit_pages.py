@@ -26,7 +26,7 @@ from services.portal.core.history_cache import (
     ReadModelProvider,
     capture_as_of_parameter,
 )
-from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.log.entries import timeline
 from tests.portal.site.crawler import ALIKE, kind_of
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
