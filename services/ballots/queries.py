@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from services.ballots.domain import JUDGE
-from services.ballots.domain.awards.conferring import current_reward_amount, reward_amount
+from services.ballots.domain.awards.conferring import current_reward_amount
 from services.ballots.domain.commendations import available_titles
 from services.ballots.domain.conference.meeting import (
     Conference,
@@ -33,11 +33,13 @@ from services.ballots.domain.voting.agenda import (
     NextVote,
     agenda_item,
     candidates_for_award_title,
+    suggested_nominees,
 )
 from services.ballots.domain.voting.attendance import end_of_wait, units_awaited
 from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.early_closing import earliest_closing
 from services.ballots.domain.voting.opening import voter_roll
+from services.ballots.domain.voting.slips import Slip, current_slips
 from thidua.contracts.ballots import ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
 from thidua.contracts.secret_ballots import ElectionDrafted, KeyShareDestroyed
@@ -67,6 +69,7 @@ __all__ = [
     "Duty",
     "NextVote",
     "SecretProgress",
+    "Slip",
     "State",
     "YearEndState",
     "available_actions",
@@ -79,7 +82,6 @@ __all__ = [
     "has_stated_typing_error",
     "has_unclosed_conference",
     "results_that_differ",
-    "reward_amount",
     "trustee_groups",
     "units_awaited",
 ]
@@ -324,6 +326,14 @@ class YearEndState:
         return {
             unit for what, unit, year in self._cycle.decisions.nominations if (what, year) == wanted
         }
+
+    def suggested_nominees(self, item: AgendaItem, vote: NextVote) -> tuple[str, ...]:
+        """Return the units to put to a vote that has not been opened."""
+        return suggested_nominees(self._context, item, vote)
+
+    def slips(self) -> dict[str, Slip]:
+        """Return the nominees and places of the current vote on each title or office."""
+        return current_slips(self._context, self.questions_in_force)
 
     def units_competing_for(self, about: str) -> frozenset[str]:
         """Return the units that still stand for a title or office, in a running ballot, a further round or a tie."""

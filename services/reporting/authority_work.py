@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.reporting.projections.awards.awards import awards, notices, proposals
+from services.reporting.projections.awards.awards import awards, notices
+from services.reporting.projections.awards.undecided import UndecidedProposal, undecided_proposals
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.dossiers import dossiers
@@ -50,20 +51,23 @@ def count_pending_authority_tasks(
     running = [cycle for cycle in cycles if not cycle.closed]
     subjects = {cycle.cycle for cycle in running}
     work: dict[str, Counter[str]] = defaultdict(Counter)
+    undecided = undecided_proposals(read, subjects)
     items = (
         *_unanswered_disputes(read, subjects),
-        *_pending_award_tasks(read, subjects, idle),
+        *_pending_award_tasks(read, subjects, undecided, idle),
         *_pending_officer_tasks(read, running, idle),
         *_years_to_open(read, cycles),
     )
     for subject, kind in items:
         work[subject][kind] += 1
-    for subject in _finished_years(read, subjects - work.keys()):
+    for subject in _finished_years(read, subjects - work.keys(), undecided):
         work[subject]["close"] = 1
     return dict(work)
 
 
-def _finished_years(read: ReadSnapshot, subjects: set[str]) -> set[str]:
+def _finished_years(
+    read: ReadSnapshot, subjects: set[str], undecided: Sequence[UndecidedProposal]
+) -> set[str]:
     """Return the cycles whose cluster has reported, and in which no proposal can still be decided."""
     reports = read.values(milestones, "cycle", cycle=subjects, milestone="cluster-report")
     reported = {cycle for (cycle,) in reports}
@@ -71,18 +75,7 @@ def _finished_years(read: ReadSnapshot, subjects: set[str]) -> set[str]:
         return set()
     states = read.values(conferences, "cycle", "state", cycle=reported)
     meeting = {cycle for cycle, state in states if state != "closed"}
-    rejected = set(
-        read.values(dossiers, "cycle", "unit", cycle=reported, appraisal="not-qualified")
-    )
-    undecided = _undecided_proposals(read, reported).keys() - rejected
-    return reported - meeting - {cycle for cycle, _ in undecided}
-
-
-def _undecided_proposals(read: ReadSnapshot, subjects: set[str]) -> Counter[tuple[str, str]]:
-    """Count the proposals without a decision, by cycle and unit."""
-    proposed = set(read.values(proposals, "cycle", "unit", "title", cycle=subjects))
-    decided = read.values(awards, "cycle", "unit", "award", cycle=subjects)
-    return Counter((cycle, unit) for cycle, unit, _ in proposed.difference(decided))
+    return reported - meeting - {one.cycle for one in undecided if one.obstacle is None}
 
 
 def _years_to_open(read: ReadSnapshot, cycles: Sequence[Cycle]) -> Iterator[tuple[str, str]]:
@@ -106,20 +99,24 @@ def _unanswered_disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tup
 
 
 def _pending_award_tasks(
-    read: ReadSnapshot, subjects: set[str], idle: Container[Chore]
+    read: ReadSnapshot,
+    subjects: set[str],
+    undecided: Sequence[UndecidedProposal],
+    idle: Container[Chore],
 ) -> Iterator[tuple[str, str]]:
-    undecided = _undecided_proposals(read, subjects)
+    waiting = {(one.cycle, one.unit) for one in undecided}
+    awardable = Counter((one.cycle, one.unit) for one in undecided if one.obstacle is None)
     decided = set(read.values(awards, "cycle", "unit", cycle=subjects))
     for cycle, unit, state, appraisal in read.values(
         dossiers, "cycle", "unit", "state", "appraisal", cycle=subjects
     ):
-        if (cycle, unit) in decided and not undecided[cycle, unit]:
+        if (cycle, unit) in decided and (cycle, unit) not in waiting:
             continue
         work = _WORK_BY_DOSSIER_STATE.get(state)
         if work and Chore(cycle, work, unit) not in idle:
             yield cycle, work
         elif work or appraisal == "qualified":
-            yield from [(cycle, "decide")] * undecided[cycle, unit]
+            yield from [(cycle, "decide")] * awardable[cycle, unit]
     notified = read.values(notices, "cycle", "unit", cycle=subjects)
     for cycle, _ in decided.difference(notified):
         yield cycle, "notify"

@@ -8,7 +8,7 @@ from functools import cache
 
 import pytest
 
-from services.ballots.queries import results_that_differ, reward_amount
+from services.ballots.queries import results_that_differ
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.voting.ballots import ballots
 from tests.ballots.remedies.stories import read_models
@@ -28,6 +28,7 @@ from thidua.contracts.base import Share
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Deadlines, TieRule
 from thidua.deciding import Recorded, Refused
+from thidua.deciding._awards import reward_amount
 from thidua.deciding._opaque_state import OpaqueState
 from thidua.testing.story import local
 

@@ -33,6 +33,7 @@ from thidua.contracts import Event, Role
 from thidua.contracts import commendations as c
 from thidua.contracts.rulebook import Holder, Title
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding._awards import title_for_recipient
 from thidua.deciding._rule_versions import COMMENDATION_KEEPS_TRUE_DATE_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
@@ -125,7 +126,10 @@ def decide_commendation_decided(data: c.CommendationDecided, context: EventConte
         or check_not_suspended(context, data.unit)
         or _check_quota(context, title, commendation.proposed.who)
         or check_reward_amount(
-            context, title_for_recipient(title, commendation), data.decided_on, data.reward
+            context,
+            title_for_recipient(title, commendation.proposed.who),
+            data.decided_on,
+            data.reward,
         )
         or Recorded()
     )
@@ -179,15 +183,6 @@ def available_titles(context: EventContext, commendation: str) -> frozenset[str]
             title.may_be_held_by(who) and not _check_quota(context, title, who)
             for who in recipients
         )
-    )
-
-
-def title_for_recipient(title: Title, commendation: Commendation) -> Title:
-    """Return *title* adjusted for the recipient: the reward factor for collectives does not apply to an individual."""
-    return (
-        title.model_copy(update={"factor": 1})
-        if commendation.proposed.who == "individual"
-        else title
     )
 
 
@@ -297,7 +292,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
         about = {"unit": proposed.unit, "commendation": name}
         if (
             title is not None
-            and (money := current_reward_amount(context, title_for_recipient(title, commendation)))
+            and (money := current_reward_amount(context, title_for_recipient(title, proposed.who)))
             is not None
         ):
             decided = c.CommendationDecided.model_validate(

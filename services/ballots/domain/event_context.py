@@ -17,6 +17,7 @@ from thidua.contracts.organisation import Organisation
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
+from thidua.deciding._awards import needs_council
 from thidua.deciding._rule_versions import (
     CHAIR_SUCCESSION_SINCE,
     COMMENDATIONS_USE_QUOTA_SINCE,
@@ -202,7 +203,7 @@ class EventContext:
 
     def needs_council(self, title: str) -> bool:
         """Return whether the council must approve each award of *title*."""
-        return title not in self.titles or self.titles[title].council
+        return needs_council(self.regulation, title)
 
     def count_awards(self, title: str) -> int:
         """Return the number of awards and commendations in force that count towards the quota of *title*."""

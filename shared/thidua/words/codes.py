@@ -406,6 +406,20 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "revoked": ("Đã thu hồi", "Revoked"),
         "downgraded": ("Đã thay bằng hình thức khác", "Downgraded"),
     },
+    "award obstacle": {
+        "appraisal": (
+            "hồ sơ được thẩm định là chưa đủ điều kiện",
+            "the dossier was appraised as not qualified",
+        ),
+        "council": (
+            "không đủ số phiếu tán thành của Hội đồng",
+            "too few of the council voted in favour",
+        ),
+        "other-title": (
+            "đã có hình thức khác không được tặng cùng năm",
+            "the unit has another title that excludes this one",
+        ),
+    },
     "dossier state": {
         "submitted": ("Đã gửi", "Submitted"),
         "received": ("Đã nhận", "Received"),

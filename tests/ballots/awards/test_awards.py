@@ -8,8 +8,6 @@ from typing import Final
 
 import pytest
 
-from services.ballots.domain.awards.conferring import reward_amount
-from services.ballots.domain.awards.council import CouncilVote, has_council_approved
 from tests.ballots.year_2020 import (
     CERTIFICATE,
     CHAIR,
@@ -35,6 +33,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Council
+from thidua.deciding._awards import CouncilVote, has_council_approved, reward_amount
 from thidua.refusals import Code
 
 TITLES: Final = {title.code: title for title in titles()}

@@ -12,7 +12,6 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
-from services.ballots.domain.awards.conferring import reward_amount
 from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
@@ -27,6 +26,7 @@ from tests.units.year_2020 import titles
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded, Refused
+from thidua.deciding._awards import reward_amount
 from thidua.testing.story import Story
 
 TITLES: Final = {title.code: title for title in titles()}

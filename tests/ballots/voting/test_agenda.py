@@ -72,6 +72,17 @@ def test_an_ordered_round_is_next_even_after_it_was_voided_once(yes, among, plac
     assert (further.places, further.tie) == (places, is_tie)
 
 
+def test_the_slip_of_a_further_round_has_its_nominees_and_follows_a_lowered_quota():
+    story = ready()
+    yes = {"LCA": 6, "LCH": 5, "LSN": 5, "SLA": 5}
+    conf.voted_on_paper(story, MORNING, conf.ballot("co-bo", *yes), yes)
+    accept(story, MORNING, b.QuotaSet(title="co-bo", quota=2, basis="Công văn số 5"))
+    slip = YearEndState(OpaqueState(story.fold), CYCLE, story.events[-1].rx).slips()["co-bo"]
+    assert (slip.nominees, slip.places, slip.round) == (("LCH", "LSN", "SLA"), 1, 2)
+    accept(story, MORNING, call("co-bo", *slip.nominees, ballot="vong-2", previous="co-bo"), CHAIR)
+    assert item(story).ballots[-1].places == slip.places
+
+
 def test_a_first_round_replaces_a_further_one_whose_nominees_have_all_dropped_out():
     story = ready()
     conf.voted_on_paper(story, MORNING, conf.ballot("co-bo", *TWO_PASS), TWO_PASS)

@@ -10,12 +10,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from fractions import Fraction
-from math import ceil
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.awards.council import (
-    has_council_approved,
     increment_title_revision,
     quota_exceeded_refusal,
 )
@@ -36,6 +33,7 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._awards import council_allows, excluding_title, reward_on
 from thidua.deciding._rule_versions import (
     SUCCESSOR_NOTIFIED_SINCE,
     SUSPENDED_UNIT_NOT_AWARDED_SINCE,
@@ -93,17 +91,6 @@ class State:
             decided_on = self.ended[award].decided_on
             seen.add(award)
         return award, decided_on
-
-
-def reward_amount(title: Title, salary: int, step: int) -> int:
-    """
-    Return the reward in đồng: the title's multiple × base salary × factor, rounded up to a multiple of *step*.
-
-    See NĐ 91/2017 Arts 68-73.
-    """
-    numerator, denominator = title.multiple.as_integer_ratio()
-    steps = Fraction(numerator * salary * title.factor, denominator * step)
-    return max(0, ceil(steps)) * step
 
 
 def decide_award_decided(data: b.AwardDecidedV2, context: EventContext) -> Judgement:
@@ -210,13 +197,8 @@ def check_prerequisites(
     dossier = context.decisions.dossiers.get(unit)
     if dossier is None or dossier.result != "qualified":
         missing.append(Phrase.DOSSIER_APPRAISED_QUALIFIED)
-    vote, regulation = context.decisions.council.get(award), context.regulation
-    agreed = (
-        vote is not None
-        and regulation is not None
-        and has_council_approved(vote, regulation.council)
-    )
-    if not agreed and context.needs_council(title):
+    vote = context.decisions.council.get(award)
+    if not council_allows(context.regulation, title, vote):
         missing.append(b.CouncilVoted.word())
     if missing:
         return missing_prerequisites_refusal(unit, title, *missing)
@@ -230,14 +212,11 @@ def check_exclusive_titles(
     context: EventContext, unit: str, title: Title, held_titles: tuple[str, ...]
 ) -> Refused | None:
     """Refuse *title* if it is mutually exclusive with a title that the unit already holds."""
-    for other in held_titles:
-        other_title = context.titles.get(other)
-        if other in title.excludes or (
-            other_title is not None and title.code in other_title.excludes
-        ):
-            facts = {"unit": unit, "title": title.code, "other": other, "holds": other}
-            return Refused(Code.EXCLUSIVE_TITLE, facts)
-    return None
+    other = excluding_title(context.titles, title, held_titles)
+    if other is None:
+        return None
+    facts = {"unit": unit, "title": title.code, "other": other, "holds": other}
+    return Refused(Code.EXCLUSIVE_TITLE, facts)
 
 
 def check_quota(context: EventContext, title: Title) -> Refused | None:
@@ -272,11 +251,10 @@ def check_reward_amount(
     context: EventContext, title: Title, decided_on: date, amount: int
 ) -> Refused | None:
     """Refuse a reward amount that differs from the regulation's amount for *title* on the decision date."""
-    salary, regulation = context.registry.salary(decided_on), context.regulation
-    if salary is None or regulation is None:
+    expected = reward_on(context.registry, context.regulation, title, decided_on)
+    if expected is None:
         facts = {"what": Phrase.BASE_SALARY, "given": str(decided_on)}
         return Refused(Code.REFERENCE_UNKNOWN, facts)
-    expected = reward_amount(title, salary, regulation.reward_step)
     if amount == expected:
         return None
     return Refused(Code.REWARD_MISMATCH, {"expected": expected, "given": amount})
@@ -462,10 +440,7 @@ def current_reward_amount(context: EventContext, title: Title) -> int | None:
 
     Return ``None`` if the authority has not set the base salary or issued the year's regulation.
     """
-    salary, regulation = context.registry.salary(context.day), context.regulation
-    if salary is None or regulation is None:
-        return None
-    return reward_amount(title, salary, regulation.reward_step)
+    return reward_on(context.registry, context.regulation, title, context.day)
 
 
 def _available_award_correction_actions(context: EventContext) -> Iterator[Offer]:

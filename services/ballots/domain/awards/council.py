@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from datetime import date
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.event_context import (
@@ -19,6 +18,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Council
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding._awards import CouncilVote, council_votes_in_force
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -26,15 +26,6 @@ from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import AwardProcessState, Cycle
-
-
-@dataclass(frozen=True)
-class CouncilVote:
-    """The council's latest vote on awarding a title to a unit; the regulation determines whether it passed."""
-
-    held_on: date
-    votes: int
-    chair_agrees: bool
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,21 +41,6 @@ class State:
     council: Mapping[UnitTitle, CouncilVote] = field(default_factory=dict)
     council_sessions: Mapping[str, tuple[b.CouncilVoted, ...]] = field(default_factory=dict)
     revisions: Mapping[str, int] = field(default_factory=dict)
-
-
-def has_council_approved(vote: CouncilVote, council: Council) -> bool:
-    """
-    Return whether the council approved an award.
-
-    The threshold is a share of all council members, present or not. If the share must be exceeded, a vote
-    exactly at the share is a tie, which the council's chair breaks if the regulation allows it (TT 07/2019
-    Art 26(4)).
-    """
-    share = council.threshold
-    if share.reached(vote.votes, council.members):
-        return True
-    tie = vote.votes * share.den == share.num * council.members
-    return tie and council.tie == "chair-decides" and vote.chair_agrees
 
 
 def decide_quota_set(data: b.QuotaSet, context: EventContext) -> Judgement:
@@ -169,20 +145,11 @@ def increment_title_revision(decisions: AwardProcessState, title: str) -> AwardP
 def _with_council_sessions(
     decisions: AwardProcessState, title: str, sessions: tuple[b.CouncilVoted, ...]
 ) -> AwardProcessState:
-    """
-    Return the award process state with a new list of the council's voting sessions on *title*.
-
-    If several sessions voted on the same unit, the latest vote counts.
-    """
+    """Return the award process state with a new list of the council's voting sessions on *title*."""
     others = {award: vote for award, vote in decisions.council.items() if award[1] != title}
-    voted = {
-        (unit, title): CouncilVote(session.held_on, votes, unit in session.chair_agrees)
-        for session in sessions
-        for unit, votes in session.votes.items()
-    }
     return replace(
         decisions,
-        council={**others, **voted},
+        council={**others, **council_votes_in_force(sessions)},
         council_sessions={**decisions.council_sessions, title: sessions},
     )
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
@@ -130,6 +130,15 @@ def _check_office_nomination(data: b.NominationSubmitted, context: EventContext)
 def nomination_key(data: b.NominationSubmitted, year: int) -> tuple[str, str, int]:
     """Return the title or office, the nominee and the year of a nomination made in the cycle of *year*."""
     return data.about, data.nominee, year if data.for_year is None else data.for_year
+
+
+def nominated_or_all(
+    context: EventContext, about: str, for_year: int | None, eligible: Sequence[str]
+) -> tuple[str, ...]:
+    """Return the *eligible* units that are nominated for a title or office, or all of them if none is."""
+    year = for_year or context.frame.year
+    nominated = [unit for unit in eligible if (about, unit, year) in context.decisions.nominations]
+    return tuple(nominated or eligible)
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:

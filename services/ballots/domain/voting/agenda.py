@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.ballots.domain.event_context import check_candidate, office_occupancy
 from services.ballots.domain.nominations.eligibility import OFFICES
-from services.ballots.domain.nominations.nominating import check_eligibility
+from services.ballots.domain.nominations.nominating import check_eligibility, nominated_or_all
 from services.ballots.domain.voting.opening import (
     check_no_exclusive_title,
     number_of_winners_allowed,
@@ -63,6 +63,15 @@ class AgendaItem:
     next_vote: NextVote | None = None
     open_tie: Ballot | None = None
 
+    @property
+    def awaited_vote(self) -> NextVote | None:
+        """The next vote, unless it is optional: a title's places may stay free, but a vacant office is voted on again."""
+        vote = self.next_vote
+        is_held = any(ballot.outcome for ballot in self.ballots)
+        if vote and is_held and vote.previous is None and self.for_year is None:
+            return None
+        return vote
+
 
 def agenda_item(context: EventContext, question: Question, next_year: Frame) -> AgendaItem:
     """Return the voting state of one award title or office; the officers of *next_year* determine which offices are vacant."""
@@ -82,9 +91,9 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
     if last and last.ordered and (among := next_round_nominees(last, context)):
         candidates = tuple(map(Candidate, among))
         ordered = last.ordered
-        further = NextVote(
-            candidates, ordered.places, ordered.round, last.name, ordered.reason == "tie"
-        )
+        # The quota may have changed since the round was ordered.
+        places = _places(context, question, holders, among, last.name)
+        further = NextVote(candidates, places, ordered.round, last.name, ordered.reason == "tie")
         return AgendaItem(question, for_year, ballots, sitting, further)
     candidates = (
         _office_candidates(context, holders, for_year)
@@ -92,10 +101,34 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
         else candidates_for_award_title(context, about)
     )
     nominees = tuple(candidate.unit for candidate in candidates if candidate.obstacle is None)
-    opened = b.BallotOpened.model_construct(ballot="", mode="paper", about=about, nominees=nominees)
-    places = number_of_winners_allowed(opened, context, cycle, question, holders)
+    places = _places(context, question, holders, nominees)
     first = NextVote(candidates, places) if places or not held else None
     return AgendaItem(question, for_year, ballots, sitting, first)
+
+
+def _places(
+    context: EventContext,
+    question: Question,
+    holders: OfficeHoldersAndSeats,
+    nominees: tuple[str, ...],
+    previous: str | None = None,
+) -> int:
+    opened = b.BallotOpened.model_construct(
+        ballot="", mode="paper", about=question.about, nominees=nominees, previous=previous
+    )
+    return number_of_winners_allowed(opened, context, context.cycle, question, holders)
+
+
+def suggested_nominees(context: EventContext, item: AgendaItem, vote: NextVote) -> tuple[str, ...]:
+    """Return the units to put to *vote*: those of a further round or an earlier secret draft, or else the nominated ones."""
+    about = item.question.about
+    eligible = tuple(one.unit for one in vote.candidates if one.obstacle is None)
+    if vote.previous:
+        return eligible
+    drafts = [one.draft for one in context.cycle.elections.values() if one.draft.about == about]
+    if drafts:
+        return tuple(unit for unit in eligible if unit in drafts[-1].nominees) or eligible
+    return nominated_or_all(context, about, item.for_year, eligible)
 
 
 def candidates_for_award_title(context: EventContext, title: str) -> tuple[Candidate, ...]:

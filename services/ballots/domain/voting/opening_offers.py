@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
 from services.ballots.domain.event_context import check_candidate, office_occupancy
 from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.nominations.nominating import nominated_or_all
 from services.ballots.domain.voting.places import (
     check_nominee_not_already_voted_on,
     next_round_nominees,
@@ -171,8 +172,7 @@ def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
             and check_nominee_not_already_voted_on(unit, title, context)
         )
     ]
-    nominated = {unit for about, unit, _ in context.decisions.nominations if about == title}
-    return tuple(unit for unit in eligible if unit in nominated) or tuple(eligible)
+    return nominated_or_all(context, title, None, eligible)
 
 
 def _office_nominees(
@@ -185,8 +185,7 @@ def _office_nominees(
         for unit in members
         if unit not in barred and unit not in context.cycle.counting_board_units
     ]
-    nominated = [unit for unit in eligible if (office, unit, year) in context.decisions.nominations]
-    return tuple(nominated or eligible)
+    return nominated_or_all(context, office, year, eligible)
 
 
 def _available_extend_and_void_actions(ballot: Ballot, context: EventContext) -> Iterator[Offer]:

@@ -25,6 +25,7 @@ from services.reporting.projections.log.timeline import (
 from services.reporting.projections.movement import list_good_practice_examples
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.year_kinds import event_year_kinds
+from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.scoring.scores import protests
@@ -435,10 +436,11 @@ class DisplayNames:
         name = event_field(task.offer.data, "ballot")
         opened = list_ballots(self._read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
-        rulebook = self._ledger.frame(self._subject).rulebook
+        # A ballot keeps the rulebook under which it was opened.
+        rulebook = about and find_rulebook(self._read, self._subject, about.rulebook)
         if about is None or rulebook is None:
             return None
-        questions = rulebook.voting.questions
+        questions = rulebook.rules.voting.questions
         by_names = any(item.about == about.about and item.form == "choose" for item in questions)
         return about.places if by_names else None
 

@@ -25,7 +25,15 @@ _LEGAL_DOCUMENT_TYPES: Final = {
     "TT": "Thông tư",
 }
 """The full names of legal document types, by the abbreviation written before a document number."""
-_DECISION_WORD: Final = re.compile(r"^(QĐ|Quyết định)( số)?:? +|,? ngày .*", re.IGNORECASE)
+_DECISION_NUMBER: Final = re.compile(
+    r"""
+    (?: ^(?:QĐ|Quyết\ định):?\s+ | \bsố[:\s]\s* | ^ | \s(?=\d\S*/[^\W\d]) )
+    ( [^\s:]*\d .*? )
+    (?= [,;] | \s+(?:ngày|của|về|v/v)\s | \s+\( | $ )
+    """,
+    re.IGNORECASE | re.VERBOSE,
+)
+"""A number stands first, follows the word for a decision or a number, or has a symbol. It ends before the date, issuer or subject."""
 _HAS_DATE: Final = re.compile(r"ngày \d|\d/\d\d?/\d{4}")
 _PRIME_MINISTER: Final = "Thủ tướng Chính phủ"
 
@@ -79,5 +87,7 @@ def expand_legal_reference(basis: str) -> str:
 
 
 def decision_number(decision: str) -> str:
-    """Return the number in a reference to a decision, such as ``QĐ 77/QĐ-UBND ngày 20/01/2025``."""
-    return _DECISION_WORD.sub("", decision)
+    """Return the number in a reference to a decision, such as ``QĐ 77/QĐ-UBND ngày 20/01/2025``, or nothing if it has none."""
+    if found := _DECISION_NUMBER.search(decision):
+        return found[1]
+    return ""

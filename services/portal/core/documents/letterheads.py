@@ -92,6 +92,14 @@ def signing_day(details: Details) -> date | None:
     return details.day("ngay", "Ngày ký")
 
 
+def as_of_typed_date(data: DocumentData) -> DocumentData:
+    """Move a draft forward to its typed date of signing, which decides the salary and the law."""
+    typed = signing_day(data.details)
+    if typed and typed > data.document_date:
+        return data.as_of_date(typed)
+    return data
+
+
 def _letterhead(
     data: DocumentData,
     names: tuple[str, str],

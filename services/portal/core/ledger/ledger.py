@@ -199,6 +199,18 @@ def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
     )
 
 
+def replay_subjects(
+    judge: Judge[S], entries: Iterable[tuple[int, bytes]], subjects: set[str]
+) -> OpaqueState[S]:
+    """Return one service's state of *subjects* after the recorded *entries*, for a reader that has its own log position."""
+    fold = Folded(judge)
+    for position, raw in entries:
+        entry = read_entry(position, raw)
+        if outline(payload_of(entry.jws or b""), fold.wanted) is None:
+            fold.apply(recorded_event(entry), subjects)
+    return OpaqueState(fold)
+
+
 def load_service_rules() -> tuple[Judge[Any], ...]:
     """Return the decision rules with which the units, pledges and ballots services accept or refuse events."""
     return units.JUDGE, ballots.JUDGE, pledges.JUDGE

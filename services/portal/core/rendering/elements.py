@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.fragments import Fragment, Part
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.log.timeline import TimelineEntry
     from services.reporting.projections.recording.records import Record
 
@@ -126,6 +127,12 @@ class Elements:
     def award_tag(self, state: str) -> Fragment:
         """Return the label of an award's state."""
         return tag(self._s.label("award state", state), _AWARD_STATUSES.get(state, "error"))
+
+    def award_obstacle(self, cycle: str, award: Award) -> Fragment:
+        """Return the label beside a proposal that cannot be awarded, or nothing for any other."""
+        if reason := self._s.for_cycle(cycle).award_obstacle(award):
+            return join(" ", _wrapping_tag(reason, "warning"))
+        return join()
 
     def outdated_vote(self, cycle: str, ballot: str) -> Fragment:
         """Return the label beside the result of an outdated vote, or nothing if it is current."""

@@ -26,6 +26,7 @@ from services.portal.core.rendering.fragments import (
 )
 from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
+from services.reporting.projections.awards.undecided import award_obstacles
 from services.reporting.projections.log.timeline_sentences import publisher_display_name
 from services.reporting.projections.recording.records import Record, read_paper_records
 from services.reporting.projections.registry.changed_names import ChangedName, changed_names
@@ -57,6 +58,7 @@ if TYPE_CHECKING:
     from pydantic import BaseModel
 
     from services.portal.core.rendering.fragments import Fragment, Part
+    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.projections.voting.outdated import OutdatedResult
     from services.reporting.snapshot import ReadSnapshot
@@ -176,6 +178,20 @@ class Formatter:
         elif cause in {"quota", "rules"} and kinds == {"award"}:
             step = "award"
         return self.label("outdated next step", step)
+
+    def award_obstacle(self, award: Award) -> str:
+        """Return why an undecided proposal of this formatter's cycle cannot be awarded, or nothing."""
+        if award.state != "proposed":
+            return ""
+        if obstacle := self._award_obstacles.get((award.unit, award.award)):
+            return self.label("award obstacle", obstacle)
+        return ""
+
+    @cached_property
+    def _award_obstacles(self) -> dict[tuple[str, str], str]:
+        if self._read is None or self._record_subject is None:
+            return {}
+        return award_obstacles(self._read, self._record_subject)
 
     def outdated_vote(self, cycle: str, ballot: str) -> str:
         """Return the mark that stands beside the result of an outdated vote, or nothing if it is current."""

@@ -3,30 +3,26 @@
 from __future__ import annotations
 
 import sys
-from datetime import date
 from typing import TYPE_CHECKING
 
-from services.ballots.queries import reward_amount
 from services.portal.core.documents.amounts import amount_with_words
 from services.portal.core.documents.blocks import (
     SHORT_BLANK,
     Annex,
     Column,
-    DraftingInstruction,
     Paragraph,
     Table,
 )
 from services.portal.core.documents.body import assemble_document, list_with_introduction
 from services.portal.core.documents.decisions import closing_articles, reward_clause
-from services.portal.core.documents.letterheads import signing_day
+from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.meetings import cite_minutes
 from services.portal.core.documents.openings import decision_opening
+from services.portal.core.documents.rewards import reward_due, salary_clause, salary_notices
 from services.portal.core.documents.signers import signer_title_for_organisation
-from services.portal.core.ledger.base_salary import unrecorded_salary
+from services.portal.core.documents.subjects import YEAR
 from services.portal.features.conference.minutes import proposing_conference
-from services.reporting.projections.rulebook.rules import salaries
-from thidua.clock import local_day
-from thidua.text import display_date
+from services.reporting.projections.awards.undecided import award_obstacles, undecided_proposals
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -47,11 +43,29 @@ def decision_label(data: DocumentData, code: str) -> str:
     return f"{data.formatter.title_or_office_name(award.award)} ({award.decision or data.formatter.t('chưa quyết định', 'not decided yet')})"
 
 
+def left_out_notes(data: DocumentData) -> Iterator[str]:
+    """Say which proposed units a draft leaves out, and why. For the whole year, cover every title."""
+    formatter = data.formatter
+    obstacles = award_obstacles(data.read, data.cycle)
+    for (unit, title), obstacle in obstacles.items():
+        if data.about == YEAR or _is_draft_of(data, title):
+            award = formatter.title_or_office_name(title)
+            name = data.unit_full_name(unit)
+            lead = formatter.t("Không đưa vào dự thảo quyết định", "Left out of the draft decision")
+            yield f"{lead} ({award}): {name}, {formatter.t('vì', 'because')} {formatter.label('award obstacle', obstacle)}."
+
+
+def _is_draft_of(data: DocumentData, title: str) -> bool:
+    first = _awards_by_decision(data)[data.about][0]
+    return first.award == title and first.state == "proposed"
+
+
 def _awards_by_decision(data: DocumentData) -> dict[str, list[Award]]:
     """Group the awards by title and decision, so that a draft decision does not repeat the awards and rewards of an earlier one."""
     titles: dict[str, dict[str | None, list[Award]]] = {}
+    obstacles = award_obstacles(data.read, data.cycle)
     for award in sorted(data.awards, key=lambda award: award.decision_position or sys.maxsize):
-        if award.state != "refused":
+        if award.state != "refused" and (award.unit, award.award) not in obstacles:
             titles.setdefault(award.award, {}).setdefault(award.decision, []).append(award)
     return {
         # A corrected decision moves in the log, so its recipients keep the order of the proposals.
@@ -68,9 +82,10 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     code = awards[0].award
     data = data.as_of_date(awards[0].decided_on or awards[-1].proposed)
     if not awards[0].decided_on:
-        data = _as_of_typed_date(data)
+        data = _not_before_council(data, code)
+        data = as_of_typed_date(data)
     title, issuer = data.formatter.title_or_office_name(code), data.other_awarding_body(code)
-    due = _reward_due(data, code)
+    due = reward_due(data, code)
     # A regulation without an amount has the multiple 0, which says nothing about what the law grants.
     rewards = [(due if award.reward is None else award.reward) or None for award in awards]
     if not all(rewards):
@@ -82,9 +97,8 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
         amount = f"là {reward_clause(rewards[0])}"
     notices = data.unknown_issuer_notices([code])
     if due and awards[0].reward is None:
-        notices += _salary_notices(data)
-        # The salary may rise between the proposal and the signature.
-        amount += f", theo mức lương cơ sở {data.formatter.number(_base_salary(data))} đồng"
+        notices += salary_notices(data)
+        amount += salary_clause(data)
     total = None if None in rewards else sum(filter(None, rewards))
     if total and len(rewards) > 1:
         amount += f"; tổng cộng {amount_with_words(total)}"
@@ -145,46 +159,11 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     )
 
 
-def _as_of_typed_date(data: DocumentData) -> DocumentData:
-    """Move a draft forward to its typed date of signing, which decides the salary and the law."""
-    typed = signing_day(data.details)
-    if typed and typed > data.document_date:
-        return data.as_of_date(typed)
-    return data
-
-
-def _salary_notices(data: DocumentData) -> Iterator[DraftingInstruction]:
-    """Warn of a salary that is not recorded, or that began after the date that gives the draft's amounts."""
-    recorded = _salaries(data)
-    today = local_day(data.latest_entry_time)
-    missing = unrecorded_salary(recorded, data.document_date) or unrecorded_salary(recorded, today)
-    if missing:
-        yield DraftingInstruction(missing.warning.vi)
-    for since, amount in recorded:
-        if data.document_date < since <= today and amount != _base_salary(data):
-            yield DraftingInstruction(
-                f"Nếu quyết định ký từ ngày {display_date(since)} thì phải tính lại tiền thưởng "
-                f"theo mức lương cơ sở {data.formatter.number(amount)} đồng."
-            )
-
-
-def _salaries(data: DocumentData) -> list[tuple[date, int]]:
-    rows = data.read.rows(salaries, authority=data.authority)
-    return [(date.fromisoformat(row["valid_from"]), row["amount"]) for row in rows]
-
-
-def _base_salary(data: DocumentData) -> int | None:
-    day = data.document_date
-    return next((amount for since, amount in _salaries(data)[::-1] if since <= day), None)
-
-
-def _reward_due(data: DocumentData, code: str) -> int | None:
-    """Return the reward for a title on the document's date, or ``None`` if the log lacks a figure for it."""
-    rules, salary = data.regulation, _base_salary(data)
-    if rules is None or not salary:
-        return None
-    title = next((item for item in rules.titles if item.code == code), None)
-    return reward_amount(title, salary, rules.reward_step) if title else None
+def _not_before_council(data: DocumentData, title: str) -> DocumentData:
+    """Move a draft forward to the council's vote, because the judge refuses a decision that is dated earlier."""
+    undecided = undecided_proposals(data.read, {data.cycle})
+    days = [one.voted_on for one in undecided if one.title == title and one.voted_on]
+    return data.as_of_date(max([data.document_date, *days]))
 
 
 def _recipient_table(

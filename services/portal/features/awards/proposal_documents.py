@@ -53,6 +53,8 @@ from services.reporting.projections.voting.ballot_queries import list_ballots
 from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.awards.award_queries import Award
@@ -363,11 +365,6 @@ def build_award_notice(data: DocumentData) -> OfficialDocument | None:
         )
         for place, item in enumerate(decided, 1)
     )
-    waiting = (
-        f"{data.unit_full_name(item.unit)}: {data.formatter.title_or_office_name(item.award)}"
-        for item in _submitted_awards(data)
-        if item.state == "proposed"
-    )
     columns = (
         Column("TT", 10, figures=True),
         Column("Đơn vị", 52),
@@ -380,10 +377,22 @@ def build_award_notice(data: DocumentData) -> OfficialDocument | None:
         *authority_document_opening(data, "TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {data.year_label}"),
         Paragraph(f"{data.authority_name} thông báo kết quả xét khen thưởng năm {data.year_label} đối với các đơn vị thuộc {data.cluster_name} như sau:"),
         Table("Kết quả xét khen thưởng", columns, rows, is_introduced=True),
-        *list_with_introduction(Paragraph("Các đề nghị chưa có quyết định:"), waiting),
+        *list_with_introduction(Paragraph("Các đề nghị chưa có quyết định:"), _undecided_lines(data)),
         Paragraph(f"{data.authority_name} thông báo để các đơn vị biết và thực hiện./."),
         *letter_signature_blocks(data, data.all_members_phrase),
     )  # fmt: skip
+
+
+def _undecided_lines(data: DocumentData) -> Iterator[str]:
+    for item in _submitted_awards(data):
+        if item.state != "proposed":
+            continue
+        line = (
+            f"{data.unit_full_name(item.unit)}: {data.formatter.title_or_office_name(item.award)}"
+        )
+        if obstacle := data.formatter.award_obstacle(item):
+            line += f" ({obstacle})"
+        yield line
 
 
 def _cite_latest_decision(data: DocumentData, award: Award) -> str:

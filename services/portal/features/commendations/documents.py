@@ -16,7 +16,9 @@ from services.portal.core.documents.decisions import (
     requested_action,
     reward_clause,
 )
+from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening, unit_document_opening
+from services.portal.core.documents.rewards import reward_due, salary_clause, salary_notices
 from services.portal.core.documents.signatures import signature_block, unit_head_signature
 from services.portal.core.documents.signers import submission_addressee
 from services.reporting.projections.commendations import list_commendations
@@ -82,11 +84,24 @@ def build_commendation_decision(data: DocumentData) -> OfficialDocument:
     """Build the draft decision on one commendation."""
     proposal = _active_proposals(data)[data.about]
     data = replace(data, cites_rules=False).as_of_date(proposal.decided_on or proposal.rx)
+    if not proposal.decided_on:
+        data = as_of_typed_date(data)
     unit, kind = data.unit_full_name(proposal.unit), _KINDS[proposal.kind]
     code = proposal.award or proposal.proposed
     award, issuer = data.formatter.title_or_office_name(code), data.other_awarding_body(code)
-    amount = proposal.reward or data.details.amount("tien-thuong", "Tiền thưởng (0 nếu không có)")
-    reward = None if amount == 0 else f"Tiền thưởng kèm theo là {reward_clause(amount)}"
+    due = None
+    if proposal.state == "proposed":
+        due = reward_due(data, code, proposal.who)
+    amount = (
+        proposal.reward or due or data.details.amount("tien-thuong", "Tiền thưởng (0 nếu không có)")
+    )
+    notices = data.unknown_issuer_notices([code])
+    reward = None
+    if amount != 0:
+        reward = f"Tiền thưởng kèm theo là {reward_clause(amount)}"
+        if due:
+            reward += salary_clause(data)
+            notices += salary_notices(data)
     proposer = data.authority_name if issuer and issuer != data.cluster_name else unit
     recipient = "cá nhân" if proposal.who == "individual" else "tập thể"
     return assemble_document(
@@ -95,7 +110,7 @@ def build_commendation_decision(data: DocumentData) -> OfficialDocument:
         *decision_opening(
             data, f"Về việc {kind}", proposer, issuer, proposal.decision, proposal.decided_on
         ),
-        *data.unknown_issuer_notices([code]),
+        *notices,
         Paragraph(
             f"Tặng {award} cho {_recipient_name(data, proposal)}, đã có thành tích:", "Điều 1."
         ),

@@ -18,7 +18,9 @@ from services.portal.core.documents.meetings import conference_place, conference
 from services.portal.core.documents.openings import cluster_document_opening
 from services.portal.core.documents.signatures import chair_signature_blocks
 from services.portal.core.documents.subjects import without_duplicates
+from services.portal.features.conference.slips import read_slips
 from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.voting.ballots import ballots
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
@@ -58,25 +60,25 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
     )
 
 
-def _latest_conference_start(data: DocumentData) -> str | None:
-    conferences = list_conferences(data.read, data.cycle)
-    return conferences[-1].starts if conferences else None
+def _conference_start(data: DocumentData, name: str | None) -> str | None:
+    """Return the start of the conference *name*, or of the latest one."""
+    for conference in reversed(list_conferences(data.read, data.cycle)):
+        if name in {None, conference.conference}:
+            return conference.starts
+    return None
 
 
-def build_ballot_paper(data: DocumentData) -> OfficialDocument | None:
-    """Build a printable ballot paper from the nominations for one title or office."""
-    data = data.as_of_date(start := _latest_conference_start(data))
-    rules = data.rulebook or data.as_of_date(None).rulebook
-    nominations = [
-        nomination for nomination in data.nominations if nomination["about"] == data.about
-    ]
-    if rules is None or not nominations:
-        return None
-    question = next((q for q in rules.rules.voting.questions if q.about == data.about), None)
-    year = data.formatter.year(nominations[-1]["for_year"] or data.year)
-    nominees = data.sort_as_listed({nomination["nominee"] for nomination in nominations if nomination["for_year"] == nominations[-1]["for_year"]})  # fmt: skip
-    answered = question is None or question.form == "agree"
-    if answered:
+def build_ballot_paper(data: DocumentData) -> OfficialDocument:
+    """Build a printable ballot paper for the current vote on one title or office."""
+    slip = read_slips(data)[data.about]
+    start = _conference_start(data, slip.conference)
+    data = data.as_of_date(start)
+    year = data.formatter.year(slip.for_year or data.year)
+    subject = f"{data.formatter.title_or_office_name(data.about)} năm {year}"
+    if slip.round > 1:
+        subject += f", vòng {slip.round}"
+    nominees = data.sort_as_listed(slip.nominees)
+    if slip.question.form == "agree":
         columns: tuple[Column, ...] = (
             Column("TT", 12, figures=True),
             Column("Đơn vị", 84),
@@ -90,9 +92,7 @@ def build_ballot_paper(data: DocumentData) -> OfficialDocument | None:
             Column("Đơn vị", 108),
             Column("Chọn", 40, figures=True),
         )
-        places = question.places if question is not None else None
-        most = f"nhiều nhất {places} đơn vị" if places else "các đơn vị mình chọn"
-        how = f"Đánh dấu × vào ô của {most}."
+        how = f"Đánh dấu × vào ô của nhiều nhất {slip.places} đơn vị."
     boxes = ("☐",) * (len(columns) - 2)
     rows = tuple(
         (f"{at}", data.unit_full_name(code), *boxes) for at, code in enumerate(nominees, 1)
@@ -100,7 +100,7 @@ def build_ballot_paper(data: DocumentData) -> OfficialDocument | None:
     return assemble_document(
         data,
         f"Phiếu bầu {data.about}",
-        Title("PHIẾU BẦU", f"{data.formatter.title_or_office_name(data.about)} năm {year}"),
+        Title("PHIẾU BẦU", subject),
         Paragraph(f"{data.cluster_name}{f', hội nghị {format_date(start)}' if start else ''}."),
         Table("Danh sách đề cử", columns, rows),
         Paragraph(f"Cách ghi phiếu: {how} Không ký tên, không viết gì khác lên phiếu."),
@@ -114,6 +114,11 @@ def convened_conferences(data: DocumentData) -> list[str]:
     return [row["conference"] for row in rows if row["starts"]]
 
 
-def nominated_titles(data: DocumentData) -> list[str]:
-    """Return the titles and offices that have a nominee."""
-    return without_duplicates(row["about"] for row in data.nominations) if data.rulebook else []
+def questions_with_slip(data: DocumentData) -> list[str]:
+    """Return the titles and offices that have a vote, and either a nomination or a ballot on paper."""
+    on_paper = data.read.rows(ballots, cycle=data.cycle, mode="paper")
+    named = without_duplicates(row["about"] for row in (*data.nominations, *on_paper))
+    if not named:
+        return []
+    slips = read_slips(data)
+    return [about for about in named if about in slips]

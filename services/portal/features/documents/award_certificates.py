@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.core.documents.blocks import DOTS
+from services.portal.core.documents.blocks import DOTS, SHORT_BLANK
 from services.portal.core.documents.certificates import Certificate
 from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.legal_bases import decision_number
@@ -127,7 +127,7 @@ def _certificate(data: DocumentData, one: Conferred, serial: int) -> Certificate
         recipient=recipient,
         belongs_to=belongs_to,
         achievement=achievement,
-        decision_number=decision_number(one.decision),
+        decision_number=decision_number(one.decision) or SHORT_BLANK,
         decided_on=to_day(one.decided_on),
         place=issuing_place(data, body),
         signer_title="\n".join(signer.roles),

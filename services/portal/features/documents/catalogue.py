@@ -34,7 +34,7 @@ from services.reporting.projections.scoring.scores import sheets, teams
 from services.reporting.projections.year.cycles import steps
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.documents.blocks import OfficialDocument
@@ -53,6 +53,7 @@ class DocumentKind:
     ``sources`` returns the log entries that the document is based on, so that it can say who entered them.
     ``rests_on`` lists the kinds of result that it prints; it opens with a warning while one is outdated.
     ``filled`` lists the subjects for which it is more than an outline; the others are only reached by address.
+    ``notes`` gives what the pages say beside it, which is no part of the signed text.
     """
 
     code: str
@@ -66,6 +67,7 @@ class DocumentKind:
     sources: recorded.Sources | None = None
     rests_on: tuple[str, ...] = ()
     filled: Callable[[DocumentData], list[str]] | None = None
+    notes: Callable[[DocumentData], Iterator[str]] | None = None
 
 
 _YEAR_RESULTS: Final = ("ranking", "approval", "proposal", "award")
@@ -86,7 +88,7 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", scoring.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions, rests_on=("ranking",)),
         DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions, rests_on=_YEAR_RESULTS),
         DocumentKind("giay-moi", "Giấy mời hội nghị", "Invitation", conference.convened_conferences, conference.build_conference_invitation, sources=recorded.position_reader_for_table(conferences, about="conference")),
-        DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.nominated_titles, conference.build_ballot_paper),
+        DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.questions_with_slip, conference.build_ballot_paper),
         DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, sources=recorded.ballot_log_positions, rests_on=("ballot",)),
         DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, corrections_note.minutes_with_pointer, sources=recorded.conference_log_positions, rests_on=("approval", "ballot", "proposal")),
         DocumentKind("dinh-chinh-bien-ban", "Bản đính chính biên bản", "Note of corrections to the minutes", corrections_note.corrected_conferences, corrections_note.build_corrections_note),
@@ -95,7 +97,7 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", proposal.proposed_units, proposal.build_council_minutes, rests_on=("proposal", "award"), filled=lambda _: []),
         DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", proposal.units_with_returned_dossier, proposal.build_dossier_return_letter),
         DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", proposal.year_if_awards_decided, proposal.build_award_notice, is_list=True, rests_on=("award",)),
-        DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label, rests_on=("proposal", "award")),
+        DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label, notes=decision.left_out_notes, rests_on=("proposal", "award")),
         DocumentKind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_request, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.position_reader_for_table(commendations, about="commendation")),
         DocumentKind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
     )
@@ -185,3 +187,16 @@ def subject_labels(
         if kind.label
         for subject in kind.subjects(data)
     }
+
+
+def page_notes(
+    read: ReadSnapshot,
+    boxes: BallotArchiveCache,
+    cycle: str,
+    language: str,
+    kinds: Iterable[DocumentKind],
+    about: str = subjects.YEAR,
+) -> list[str]:
+    """Return what a page says beside the documents of these *kinds*, on one subject or on the whole year."""
+    data = DocumentData(read, cycle, about, Formatter(language, read, cycle), boxes)
+    return [note for kind in kinds if kind.notes for note in kind.notes(data)]

@@ -22,6 +22,7 @@ from services.portal.features.documents.catalogue import (
     build_document,
     list_document_subjects,
     listed_documents,
+    page_notes,
     subject_labels,
 )
 from services.portal.features.documents.details_form import details_form
@@ -80,6 +81,7 @@ def document_pages(site: Site, language: str) -> APIRouter:
                 endings=file_extensions(DOCUMENT_KINDS[kind]),
                 about=about,
                 paper=paper,
+                notes=page_notes(read, site.boxes, cycle, language, [DOCUMENT_KINDS[kind]], about),
                 provenance=footer,
                 qr=qr_code(footer.checkpoint.text, label) if footer.checkpoint else None,
             )
@@ -151,6 +153,7 @@ def _list_context(site: Site, read: ReadSnapshot, cycle: str, language: str) -> 
         "cycle": cycle,
         "papers": list(listed_documents(read, site.boxes, cycle)),
         "labels": subject_labels(read, site.boxes, cycle, language),
+        "notes": page_notes(read, site.boxes, cycle, language, DOCUMENT_KINDS.values()),
         "signed": list_signed_documents(read, cycle),
         "signatures": read_signature_findings(read, cycle),
         "dossiers": {

@@ -10,6 +10,7 @@ from services.reporting.projections.awards.awards import (
     council_votes,
     notices,
     proposals,
+    replaced_council_votes,
     state_titles,
 )
 from services.reporting.projections.voting.ballots import ballots
@@ -122,9 +123,31 @@ def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
         cycle=cycle,
         rows=_as_proposed(results, [*read.rows(annulments, cycle=cycle)]),
         reward_total=sum(result.reward or 0 for result in results if result.paid),
-        council=[dict(row) for row in read.rows(council_votes, cycle=cycle)],
+        council=council_sessions(read, cycle),
         state_titles=[dict(row) for row in read.rows(state_titles, cycle=cycle)],
     )
+
+
+def council_sessions(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
+    """Return the council's sessions by title, oldest first, without the votes that a later session repeated."""
+    latest = read.rows(council_votes, cycle=cycle)
+    if not latest:
+        return []
+    earlier = [
+        {**row["vote"], "position": row["position"]}
+        for row in read.rows(replaced_council_votes, cycle=cycle)
+    ]
+    held = sorted([*earlier, *map(dict, latest)], key=lambda row: row["title"])
+    last = {(unit, row["title"]): row for row in held for unit in row["votes"]}
+    sessions = []
+    for row in held:
+        votes = {
+            unit: count for unit, count in row["votes"].items() if last[unit, row["title"]] is row
+        }
+        if votes or row in latest:
+            agrees = [unit for unit in row["chair_agrees"] if unit in votes]
+            sessions.append(row | {"votes": votes, "chair_agrees": agrees})
+    return sessions
 
 
 def _as_proposed(found: list[Award], annulled: list[Row]) -> list[Award]:

@@ -193,8 +193,9 @@ def test_a_second_commendation_does_not_repeat_the_first(read: ReadSnapshot) -> 
     for kind in ("to-trinh-dot-xuat", "quyet-dinh-dot-xuat"):
         second = document(read, kind, "kt.2").text
         assert "Thư viện" in second
-        assert [text for text in (RESCUE.name_vi, "2.980.000") if text in second] == []
+        assert RESCUE.name_vi not in second
         assert document(read, kind, "LCA").text == second
+    assert second.count("2.980.000") == second.count("theo mức lương cơ sở 1.490.000") == 1
 
 
 def test_a_second_decision_on_a_title_does_not_pay_the_first_again(read: ReadSnapshot) -> None:

@@ -113,10 +113,8 @@ class Agenda:
             return item._replace(
                 step=partial(questions.tie_step, about=question.about, tie=voting.open_tie.tied)
             )
-        vote = voting.next_vote
-        is_held = any(ballot.outcome for ballot in voting.ballots)
-        # A title's places may stay free, but a vacant office is voted on again.
-        if vote is None or (is_held and vote.previous is None and voting.for_year is None):
+        vote = voting.awaited_vote
+        if vote is None:
             return item._replace(is_done=True)
         if not vote.places or not questions.eligible_units(vote.candidates):
             return item

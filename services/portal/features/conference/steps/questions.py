@@ -138,13 +138,9 @@ def _way_so_far(screen: Screen, item: AgendaItem) -> str:
 
 
 def _nominee_choice(screen: Screen, item: AgendaItem, vote: NextVote) -> _UnitChoice:
-    """Suggest the units of an earlier secret draft, or else the nominated ones, or else all eligible ones."""
     about = item.question.about
     eligible = eligible_units(vote.candidates)
-    named = screen.state.nominees(about, item.for_year)
-    if draft := screen.state.latest_secret_draft(about):
-        named = set(draft.nominees)
-    choice = _UnitChoice(screen, about, eligible, named.intersection(eligible) or eligible)
+    choice = _UnitChoice(screen, about, eligible, screen.state.suggested_nominees(item, vote))
     if vote.previous:
         # The rules fix the nominees of a further round.
         choice.cells = []
