@@ -34,6 +34,7 @@ from thidua.deciding.genesis import Founding
 from thidua.log.entry import read_entry
 from thidua.signing import SigningKey, parse_jws, possession_proof
 from thidua.tlog.notes import NoteSigner
+from thidua.tlog.policy import Policy
 
 AUTHORITY = "SYT"
 ORIGIN = "sandbox/snapshots"
@@ -84,6 +85,7 @@ class Log:
         keys = {"root": founding.root, **founding.services}
         self.names = {key.verifying_key.spki: f"<key {name}>" for name, key in keys.items()}
         signer = NoteSigner(ORIGIN, _key("archive"))
+        self.policy = Policy(signer.public, root_spki=founding.root.verifying_key.spki)
         self._archive = Archive(folder / "archive", signer, lambda: Authenticity(ORIGIN))
         self._archive.start()
         self.engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
@@ -97,28 +99,10 @@ class Log:
 
     def publish(self, time, cycle, heading, fields, *, label=None, expect=None, **attributes):
         """Sign and judge an event, and fail unless it is recorded, or refused with the code *expect*."""
-        signer, word = heading.split()
-        kind = _TYPES[word]
-        fields = self.resolve(fields)
-        attributes = self.resolve(attributes)
-        if "owner" in fields and "ballot" in fields:
-            fields["owner"] = int(fields["owner"])
-        if "unit" in kind.model_fields:
-            fields.setdefault("unit", attributes.get("onbehalfof", signer))
-        subject = AUTHORITY
-        if kind.SCOPE == "cycle":
-            subject = cycle
-        line = Line.model_construct(publisher=signer, type=kind.TYPE, subject=subject, data=fields)
-        data = kind.model_validate(self._voting.event_data_for_line(line), strict=False)
-        if word == "rulebook-adopted":
-            self._voting.questions = {one.about: one for one in data.voting.questions}
-        fields = data.model_dump(mode="json", exclude_none=True)
-        attributes["event_id"] = str(uuid.UUID(int=len(self._door.raw), version=4))
-        signed = time - timedelta(seconds=7)
-        jws = self._publisher(signer).sign(kind.TYPE, subject, fields, time=signed, **attributes)
+        data, jws = self._sign(time, cycle, heading, fields, attributes)
         code = self._door.send(jws, arrival=time).document.get("code")
         assert code == expect, f"{time} {heading}: {self._door.raw[-1][:300]}"
-        if word == "secret-vote-cast":
+        if data.word() == "secret-vote-cast":
             # Papers sort the trackers, so those that count must have the same name.
             self.names[data.tracker] = f"<{label or 'counted'} tracker>"
         if not expect:
@@ -126,6 +110,11 @@ class Log:
         if label:
             self._hashes[label] = parse_jws(jws).hash
             self._events[label] = data
+
+    def send(self, time, cycle, heading, fields, **attributes):
+        """Sign and judge an event, and return the code of its refusal, if any."""
+        _, jws = self._sign(time, cycle, heading, fields, attributes)
+        return self._door.send(jws, arrival=time).document.get("code")
 
     def catch_up(self):
         """Seal and project the new entries."""
@@ -177,6 +166,28 @@ class Log:
                 self.catch_up()
                 value = self._positions[self._hashes[label]]
         return value
+
+    def _sign(self, time, cycle, heading, fields, attributes):
+        signer, word = heading.split()
+        kind = _TYPES[word]
+        fields = self.resolve(fields)
+        attributes = self.resolve(attributes)
+        if "owner" in fields and "ballot" in fields:
+            fields["owner"] = int(fields["owner"])
+        if "unit" in kind.model_fields:
+            fields.setdefault("unit", attributes.get("onbehalfof", signer))
+        subject = AUTHORITY
+        if kind.SCOPE == "cycle":
+            subject = cycle
+        line = Line.model_construct(publisher=signer, type=kind.TYPE, subject=subject, data=fields)
+        data = kind.model_validate(self._voting.event_data_for_line(line), strict=False)
+        if word == "rulebook-adopted":
+            self._voting.questions = {one.about: one for one in data.voting.questions}
+        fields = data.model_dump(mode="json", exclude_none=True)
+        attributes["event_id"] = str(uuid.UUID(int=len(self._door.raw), version=4))
+        signed = time - timedelta(seconds=7)
+        jws = self._publisher(signer).sign(kind.TYPE, subject, fields, time=signed, **attributes)
+        return data, jws
 
     def _try_remedies(self, heading, signed, time):
         event = as_event(

@@ -1,0 +1,37 @@
+"""Play many troubled years: ``python -m tests.rules.troubled --years 100``."""
+
+import argparse
+import sys
+import time
+from collections import defaultdict
+
+from tests.rules.troubled.playing import play
+from tests.support.library_caches import install_caches
+from thidua.service.garbage_collection import collect_seldom
+
+
+def main():
+    parser = argparse.ArgumentParser(
+        description="Compare the readers of troubled years with the judges."
+    )
+    parser.add_argument("--years", type=int, default=100)
+    parser.add_argument("--first", type=int, default=0, help="the seed of the first year")
+    options = parser.parse_args()
+    install_caches()
+    collect_seldom()
+    failures = defaultdict(dict)
+    for seed in range(options.first, options.first + options.years):
+        started = time.process_time()
+        year = play(seed)
+        for mismatch in year.mismatches:
+            failures[mismatch.outlet, mismatch.fact].setdefault(seed, mismatch)
+        counts = f"{len(year.mismatches)} of {len(year.comparisons)} comparisons differ"
+        print(f"Seed {seed}: {counts} ({time.process_time() - started:.1f} s of CPU)", flush=True)
+    for _, by_seed in sorted(failures.items()):
+        print(by_seed[min(by_seed)])
+        print(f"    {len(by_seed)} years, such as", *list(by_seed)[:8])
+    return bool(failures)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,73 @@
+"""The order of a troubled year's stages, and the points at which its readers are compared with its record."""
+
+from copy import deepcopy
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
+
+from tests.rules.troubled import api, forms, founding, pages, papers, stages
+from tests.rules.troubled.changes import change_registry, draw_changes
+from tests.rules.troubled.record import NAMES
+from tests.rules.troubled.year import StoryRefusedError, Year
+
+_SITE_CHECKS = (*pages.CHECKS, *api.CHECKS, *papers.CHECKS, forms.site_form)
+
+
+class Played(NamedTuple):
+    troubles: set
+    comparisons: list
+
+    @property
+    def mismatches(self):
+        return [one for one in self.comparisons if one.shown != one.expected]
+
+
+def play(seed):
+    """Play the year of a seed to its end, whatever its readers show."""
+    with TemporaryDirectory() as folder:
+        year = Year(seed, Path(folder))
+        try:
+            _play_stages(year, seed)
+        except StoryRefusedError as error:
+            year.compare("refused", "story", str(error), "recorded")
+        finally:
+            year.outlets.close()
+    return Played(year.happened, year.comparisons)
+
+
+def _play_stages(year, seed):
+    changes = draw_changes(year)
+    founding.found_cluster(year)
+    founding.sign_earlier_pledge(year)
+    founding.open_year(year)
+    stages.register(year)
+    change_registry(year, changes, 60)
+    change_registry(year, changes, 140)
+    points = [_check_everything(year)]
+    year.outlets.subscribe(NAMES)
+    stages.revise_terms(year)
+    stages.report(year)
+    points.append(_check_everything(year))
+    stages.score(year)
+    change_registry(year, changes, 268)
+    stages.convene(year)
+    stages.meet(year)
+    change_registry(year, changes, 298)
+    year.check(papers.decision)
+    stages.appraise(year)
+    points.append(_check_everything(year))
+    stages.decide(year)
+    stages.notify(year)
+    change_registry(year, changes, 380)
+    _check_everything(year)
+    year.check(api.feed, papers.audit_report)
+    # Each earlier position costs a replay, so a year looks back at only one.
+    year.outlets.as_of, year.record = points[seed % len(points)]
+    year.check(*_SITE_CHECKS)
+
+
+def _check_everything(year):
+    """Check the readers today, and return the log's position with a copy of the record."""
+    year.advance_clock()
+    year.check(*_SITE_CHECKS, forms.command_form)
+    return len(year.log.entries), deepcopy(year.record)

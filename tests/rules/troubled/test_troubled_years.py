@@ -1,0 +1,33 @@
+"""In years with departures, mergers and setbacks, every reader says what the judges decided."""
+
+from functools import cache
+
+import pytest
+
+from tests.rules.troubled.playing import play
+from tests.rules.troubled.statements import Fact
+from tests.rules.troubled.year import TROUBLES
+from tests.support.seeds import seeds
+
+pytestmark = pytest.mark.slow
+YEARS = 3
+played = cache(play)
+
+
+@pytest.mark.search
+@pytest.mark.parametrize("seed", seeds(YEARS))
+def test_readers_agree_with_the_judges(seed):
+    mismatches = played(seed).mismatches
+
+    assert not mismatches, "\n".join(map(str, mismatches))
+
+
+def test_the_fixed_years_have_every_trouble():
+    assert {trouble for seed in range(YEARS) for trouble in played(seed).troubles} == set(TROUBLES)
+
+
+@pytest.mark.parametrize("when", ["on", "as of"])
+def test_the_fixed_years_check_every_fact(when):
+    comparisons = [one for seed in range(YEARS) for one in played(seed).comparisons]
+
+    assert {one.fact for one in comparisons if one.when.startswith(when)} >= set(Fact)
