@@ -8,16 +8,16 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.archive.outgoing import OutgoingEvent, outgoing_event
 from services.archive.pending_takedowns import PendingTakedowns
 from services.reporting.projections.keys.invitations import invitations
 from services.reporting.projections.keys.keys import keys
-from services.reporting.projections.registry.unit_queries import list_cluster_members
+from services.reporting.projections.registry.members import list_cluster_members
 from services.reporting.projections.registry.units import clusters, units
 from services.reporting.projections.takedowns import withheld_positions
+from services.reporting.projections.year.audiences import list_audience
 from services.reporting.snapshot import read_snapshot
 from services.reporting.withholding import TextMask, load_mask
 from thidua.client.feed import FeedFilter, FeedPage, HistoryLostError
@@ -225,12 +225,14 @@ class _ReadModelMemberships:
 
     def __init__(self, read: ReadSnapshot) -> None:
         self._read = read
-        self._cluster_members = cache(list_cluster_members)
 
     def members(self, authority: str, cluster: str | None, day: date) -> Iterator[str]:
         rows = () if cluster else self._read.rows(clusters, authority=authority)
         for code in [cluster] if cluster else [row["cluster"] for row in rows]:
-            yield from self._cluster_members(self._read, authority, code, day)
+            yield from list_cluster_members(self._read, authority, code, day)
+
+    def audience(self, cycle: str, event: str, day: date) -> list[str]:
+        return list_audience(self._read, cycle, event, day)
 
     def key_owner(self, kid: str) -> str | None:
         row = self._read.first(keys, kid=kid) or self._read.first(invitations, kid=kid)

@@ -13,6 +13,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
+from thidua.contracts.base import next_year
 from thidua.signing.jws import read_accepted_jws
 
 if TYPE_CHECKING:
@@ -71,6 +72,9 @@ class Memberships(Protocol):
 
     def members(self, authority: str, cluster: str | None, day: date) -> Iterable[str]:
         """Return the members of a cluster on a day, or of all of the authority's clusters."""
+
+    def audience(self, cycle: str, event: str, day: date) -> Iterable[str]:
+        """Return the units that an event about a whole year concerns. *event* is its type's short name."""
 
     def key_owner(self, kid: str) -> str | None:
         """Return the source that owns a key or an invitation, such as ``/units/LCA``."""
@@ -155,10 +159,17 @@ def _units_affected_by_event(
         yield from (item for item in items if isinstance(item, str) and _UNIT_CODE.fullmatch(item))
     is_for_all = cluster is not None and not fields.get("unit") and name not in _VOTE_NAMES
     if is_for_all or name in _NEWS_NAMES:
-        authority, _, year = event["subject"].partition("/")
-        code = cluster and cluster.partition("/")[2]
-        yield from memberships.members(authority, code, day)
-        if year:
-            # A year can be prepared before it begins, and concluded or entered after it has ended.
-            first, last = date(int(year[-4:]), 1, 1), date(int(year[-4:]), 12, 31)
-            yield from memberships.members(authority, code, min(max(day, first), last))
+        yield from _all_concerned(event["subject"], name, fields, day, memberships)
+
+
+def _all_concerned(
+    subject: str, name: str, fields: dict[str, Any], day: date, memberships: Memberships
+) -> Iterator[str]:
+    """Yield the units that an event about a whole authority, cluster or year concerns."""
+    if "/" not in subject:
+        yield from memberships.members(subject, fields.get("cluster"), day)
+        return
+    yield from memberships.audience(subject, name, day)
+    if name in _NEWS_NAMES and "for_year" in fields:
+        # The elected unit leads next year's members, who may be others.
+        yield from memberships.audience(next_year(subject, fields["for_year"]), name, day)

@@ -44,11 +44,11 @@ from thidua.contracts.ballots import ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
 from thidua.contracts.secret_ballots import ElectionDrafted, KeyShareDestroyed
 from thidua.deciding import Recorded
+from thidua.deciding._officers import officers_on
 from thidua.deciding._opaque_state import OpaqueState, unwrap
 from thidua.deciding._steps import step_key
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, TEXT, free_name, hypothetical_event
-from thidua.deciding.registry import acting_deputy, more_deputies
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping
@@ -195,10 +195,9 @@ class YearEndState:
     def officers(self) -> tuple[str, ...]:
         """The unit that acts as the cluster's chair, followed by the deputy units."""
         context = self._context
-        registry, frame, day = context.registry, context.frame, context.day
-        deputy = acting_deputy(registry, frame, context.previous_year, day, context.version)
-        units = (self.chair, deputy, *more_deputies(registry, frame, day, context.version))
-        return tuple(dict.fromkeys(unit for unit in units if unit is not None))
+        return officers_on(
+            context.registry, context.frame, context.previous_year, context.day, context.version
+        ).units
 
     @property
     def conference(self) -> Conference | None:

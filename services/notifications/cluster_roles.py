@@ -1,4 +1,4 @@
-"""Queries that find a cluster's members and officers, and who may manage a unit's mail addresses."""
+"""Queries that find the running years, and who may manage a unit's mail addresses."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import memberships
-from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.audiences import list_active_members
 from services.reporting.projections.year.cycles import Cycle, all_cycles, cycles
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import wire_names
@@ -42,17 +42,6 @@ def subject_name(read: ReadSnapshot, subject: str) -> str:
     return f"{get_name_lookup(read).authority_or_cluster_name(cluster)}, năm {read_cluster_terminology(read, subject).year(int(year))}"
 
 
-def members_of(read: ReadSnapshot, cycle: str, now: datetime) -> list[str]:
-    """Return the member units of a cluster in one year (a cycle)."""
-    return [row.unit for row in read_progress_board(read, cycle, now).rows]
-
-
-def officers_of(read: ReadSnapshot, cycle: str, now: datetime) -> list[str]:
-    """Return the acting chair and deputy of a cycle."""
-    officers = acting_officers(read, cycle, local_day(now))
-    return [unit for unit in (officers.chair, officers.deputy) if unit]
-
-
 def represented_by(read: ReadSnapshot, cycle: str, recorder: str) -> set[str]:
     """Return the units on whose behalf *recorder* may enter events in a cycle."""
     grants, ends = wire_names(RecordingGranted), wire_names(RecordingEnded)
@@ -76,11 +65,12 @@ def units_in_care_of(read: ReadSnapshot, cycle: str, code: str, now: datetime) -
     """
     Return the units that the unit or authority *code* looks after in a cycle.
 
-    For the cluster's chair or deputy, these are all members. For anyone else, they are the units on whose
+    For the cluster's chair and deputies, these are all members. For anyone else, they are the units on whose
     behalf it may enter events.
     """
-    if code in officers_of(read, cycle, now):
-        return set(members_of(read, cycle, now))
+    today = local_day(now)
+    if code in acting_officers(read, cycle, today).units:
+        return set(list_active_members(read, cycle, today))
     return represented_by(read, cycle, code)
 
 

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from services.notifications.address_book import find_addresses
 from services.notifications.cluster_roles import (
-    officers_of,
     opening_day,
     running_cycles,
     subject_name,
@@ -18,12 +17,16 @@ from services.notifications.outbox import enqueue
 from services.notifications.rules import task_link
 from services.notifications.store import set_variable
 from services.reporting.progress import REMINDER_PERIOD
+from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.registry.members import read_registry
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.scores import teams
+from services.reporting.projections.year.audiences import list_active_members
 from services.reporting.projections.year.board import read_progress_board, read_progress_boards
 from thidua.clock import LOCAL, local_day
+from thidua.deciding.registry import Frame, heirs, members_since
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -110,12 +113,22 @@ def write_reminder(
 def _responsible_units(
     read: ReadSnapshot, cycle: str, step: PendingStep, log_time: datetime
 ) -> Iterator[str]:
+    today = local_day(log_time)
+    registry = read_registry(read, cycle)
+    members = list_active_members(read, cycle, today)
     if step.step == "cross-check":
+        # A team may also have units that never belonged to the cluster.
+        former = set(members_since(registry, Frame(cycle), date.min)).difference(members)
         for team in read.rows(teams, cycle=cycle):
             if set(team["checks"]) & set(step.units):
-                yield from team["members"]
+                yield from set(team["members"]) - former
+    elif step.step == "dossier":
+        # A proposed unit sends its dossier even after leaving, and its successor does after a merger.
+        yield from (heir for unit in step.units for heir in heirs(registry, unit, today))
+    elif step.units:
+        yield from set(step.units).intersection(members)
     else:
-        yield from step.units or officers_of(read, cycle, log_time)
+        yield from acting_officers(read, cycle, today).units
 
 
 def _deadline_mail_line(read: ReadSnapshot, cycle: str, step: PendingStep, today: date) -> Item:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import delete, func, or_, select
 from sqlalchemy.dialects.sqlite import insert
 
-from services.notifications.cluster_roles import members_of, officers_of, opening_day, subject_name
+from services.notifications.cluster_roles import opening_day, subject_name
 from services.notifications.letters import HEADINGS, Item, news_letter
 from services.notifications.outbox import enqueue
 from services.notifications.rules import (
@@ -25,8 +25,10 @@ from services.notifications.rules import (
 )
 from services.notifications.store import mailed_events, notices
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.registry.organisations import read_cluster_terminology
+from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.registry.members import read_year_dates
 from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.year.audiences import list_audience
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day, parse_instant, to_ms
 
@@ -113,7 +115,7 @@ def _is_recent_enough_to_mail(read: ReadSnapshot, notice: Any, entry: TimelineEn
     cycle = find_cycle(read, entry.subject)
     if cycle is None or notice.kind == "changed":
         return True
-    last_day = read_cluster_terminology(read, cycle.cycle).last_day(cycle.year)
+    _, last_day = read_year_dates(read, cycle.cycle)
     today = local_day(parse_instant(entry.rx))
     opened = opening_day(read, cycle.cycle) or today
     # A year that is opened after its end is being entered from paper, whoever signs the events.
@@ -124,10 +126,11 @@ def _is_recent_enough_to_mail(read: ReadSnapshot, notice: Any, entry: TimelineEn
 def _resolve_audience_to_recipients(
     connection: Connection, read: ReadSnapshot, group: str, entry: TimelineEntry
 ) -> Sequence[str]:
+    day = local_day(parse_instant(entry.rx))
     if group == MEMBERS:
-        return members_of(read, entry.subject, parse_instant(entry.rx))
+        return list_audience(read, entry.subject, entry.type.split(".")[2], day)
     if group == OFFICERS:
-        return officers_of(read, entry.subject, parse_instant(entry.rx))
+        return acting_officers(read, entry.subject, day).units
     if group == EARLIER_RECIPIENTS:
         original = entry.replaces.original if entry.replaces else 0
         query = select(mailed_events.c.owner).where(mailed_events.c.position == original)

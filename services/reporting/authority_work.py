@@ -10,7 +10,8 @@ from services.reporting.projections.awards.undecided import UndecidedProposal, u
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.dossiers import dossiers
-from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.projections.officers.leadership import acting_officers, preload_officers
+from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.recording.records import record_responses
 from services.reporting.projections.year.cycles import milestones
 from thidua.contracts.base import next_year
@@ -127,21 +128,13 @@ def _pending_award_tasks(
 def _pending_officer_tasks(
     read: ReadSnapshot, cycles: Sequence[Cycle], idle: Container[Chore]
 ) -> Iterator[tuple[str, str]]:
-    previous = {cycle.cycle: next_year(cycle.cycle, cycle.year - 1) for cycle in cycles}
-    columns = ("position", "cycle", "office", "unit", "status")
-    steps = read.values(officer_steps, *columns, cycle={*previous, *previous.values()})
-    statuses = {(cycle, office, unit): status for _, cycle, office, unit, status in sorted(steps)}
-    chaired = set()
-    for (subject, office, unit), status in statuses.items():
-        if (
-            status == "elected"
-            and subject in previous
-            and Chore(subject, "recognise", unit) not in idle
-        ):
-            yield subject, "recognise"
-        if office == "chair" and status != "refused":
-            chaired.add(subject)
+    preload_officers(read, [cycle.cycle for cycle in cycles])
     for cycle in cycles:
-        # Last year's chair acts until a successor takes office.
-        if cycle.opened and chaired.isdisjoint((cycle.cycle, previous[cycle.cycle])):
+        officers = read_officers(read, cycle.cycle)
+        for step in (*officers.holders("chair"), *officers.holders("deputy")):
+            if step.status == "elected" and Chore(cycle.cycle, "recognise", step.unit) not in idle:
+                yield cycle.cycle, "recognise"
+        if not cycle.opened or officers.holders("chair"):
+            continue
+        if acting_officers(read, cycle.cycle).chair is None:
             yield cycle.cycle, "appoint"

@@ -38,6 +38,8 @@ def read_cycle_outcome(
     next_cycle = f"{cluster}/{int(year) + 1}"
     with read_snapshot(engine) as read:
         officers = read_officers(read, next_cycle)
+        chairs = [step.unit for step in officers.holders("chair")]
+        deputies = [step.unit for step in officers.holders("deputy")]
         next_pledge = find_pledge(read, next_cycle)
         ranked = find_ranking(read, cycle)
         ranking = (
@@ -57,9 +59,9 @@ def read_cycle_outcome(
         entry_counts = count_entries_by_outcome(read)
         return {
             "cycle": cycle,
-            "chair": officers.chair.unit if officers.chair else None,
-            "deputy": officers.deputy.unit if officers.deputy else None,
-            "deputies": [deputy.unit for deputy in officers.deputies],
+            "chair": next(iter(chairs), None),
+            "deputy": next(reversed(deputies), None),
+            "deputies": deputies,
             "signatures": len(next_pledge.signed_units) if next_pledge else 0,
             "ranking": ranking,
             **({"classes": unit_classes} if classes else {}),

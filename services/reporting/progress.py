@@ -52,7 +52,8 @@ class Cell:
     a unit that was not proposed for an award. ``due`` is true if an outstanding step should be done now.
     ``empty`` marks a report without text, figures or files, which leaves the step outstanding. ``period`` is
     the code of a cluster's own reporting period. ``before_joining`` marks a step that fell due before the unit
-    joined, and so has no deadline for it.
+    joined, and so has no deadline for it. ``after_leaving`` marks one that had not fallen due when the unit
+    left or merged.
     """
 
     step: str
@@ -66,6 +67,12 @@ class Cell:
     empty: bool = False
     period: str | None = None
     before_joining: bool = False
+    after_leaving: bool = False
+
+    @property
+    def is_exempt(self) -> bool:
+        """Whether the unit never owed the step, because it was not a member when the step fell due."""
+        return self.state == "not-needed" and (self.before_joining or self.after_leaving)
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,6 +142,10 @@ class Board:
         """Return the number of units that have completed *step*."""
         return sum(row.cell(step).state in {"done", "late"} for row in self.rows)
 
+    def count_expected(self, step: str) -> int:
+        """Return the number of units that have completed *step* or should have."""
+        return sum(not row.cell(step).is_exempt for row in self.rows)
+
     def due_steps_of(self, unit: str) -> list[PendingStep]:
         """
         Return the due steps that a unit should be reminded of.
@@ -156,7 +167,7 @@ class CycleRecords:
     ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
     that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
     without content. ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
-    ``former`` holds the units that have left, and ``required`` the steps on which eligibility for a title depends.
+    ``former`` holds the last day of each unit that has left, and ``required`` the steps on which eligibility for a title depends.
     """
 
     cycle: str
@@ -172,7 +183,7 @@ class CycleRecords:
     suspended: Collection[str] = ()
     shortcomings: Sequence[tuple[str, str | None]] = ()
     extensions: Sequence[Extension] = ()
-    former: Collection[str] = ()
+    former: Mapping[str, date] = field(default_factory=dict)
     required: Collection[str] = ()
     is_closed: bool = False
     targets: Mapping[str, Sequence[str]] = field(default_factory=dict)
@@ -234,7 +245,9 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
         ]
         cells, reports = (
             [
-                _waive_if_needless(records, unit, _since_joining(records, unit, cell))
+                _waive_if_needless(
+                    records, _until_leaving(records, unit, _since_joining(records, unit, cell))
+                )
                 for cell in each
             ]
             for each in (cells, reports)
@@ -367,19 +380,26 @@ def _is_needed_after_joining(records: CycleRecords, step: str, joined: date) -> 
     return step == "self-score"
 
 
-def _waive_if_needless(records: CycleRecords, unit: str, cell: Cell) -> Cell:
-    """Waive an outstanding step if its unit has left, or if the year is settled and no rule asks for the step."""
+def _until_leaving(records: CycleRecords, unit: str, cell: Cell) -> Cell:
+    """Waive the outstanding steps of a unit that has left, except the dossier for an award that it was proposed for."""
+    last_day = records.former.get(unit)
+    if last_day is None or cell.state not in OUTSTANDING:
+        return cell
+    if cell.step == "dossier" and unit in records.proposed:
+        return cell
+    after_leaving = cell.until is None or last_day.isoformat() < cell.until
+    return replace(cell, state="not-needed", due=False, after_leaving=after_leaving)
+
+
+def _waive_if_needless(records: CycleRecords, cell: Cell) -> Cell:
+    """Waive an outstanding step if the year is settled and no rule asks for the step."""
     # A ranked year in which no unit has the step was entered without it, so its deadline shows no lateness.
     is_optional = (
         records.is_settled
         and cell.step not in records.required
         and (cell.until is None or all(step != cell.step for _, step in records.steps))
     )
-    if (
-        cell.state in OUTSTANDING
-        and cell.step != "dossier"
-        and (is_optional or unit in records.former)
-    ):
+    if cell.state in OUTSTANDING and cell.step != "dossier" and is_optional:
         return replace(cell, state="not-needed", due=False)
     return cell
 

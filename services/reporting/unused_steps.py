@@ -50,7 +50,7 @@ def _follows_pledge(read: ReadSnapshot, board: Board, reached: Collection[str]) 
 
 def is_unsent_report(cell: Cell, unused: Collection[str]) -> bool:
     """Return whether a unit left out a report that the year no longer waits for."""
-    if cell.before_joining or (cell.step == "half-year-report" and cell.until is None):
+    if cell.is_exempt or (cell.step == "half-year-report" and cell.until is None):
         # Without a deadline, no rule asked for it.
         return False
     is_report = cell.step in {"half-year-report", "report", PERIOD_REPORT}

@@ -144,7 +144,9 @@ def test_every_event_type_can_go_out_and_names_only_units(wire_type):
     payload = (GOLDEN / f"{wire_type}.json").read_bytes()
     jws = sign(payload, SigningKey.generate(Algorithm.EDDSA), "LCA/1").encode()
     entry = SimpleNamespace(jws=jws, position=1, rx_ms=1_600_000_000_000)
-    memberships = SimpleNamespace(members=lambda *_: ["LCA"], key_owner=lambda _: None)
+    memberships = SimpleNamespace(
+        members=lambda *_: ["LCA"], audience=lambda *_: ["LCA"], key_owner=lambda _: None
+    )
     event = outgoing_event(entry, "1-0123456789abcdef", "0", memberships, TextMask())
     assert FeedEvent.model_validate_json(event.json).type == wire_type
     assert all(code.isupper() for code in event.units)

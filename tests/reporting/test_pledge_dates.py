@@ -4,7 +4,7 @@ import pytest
 
 from services.reporting.projections.log.corrections import earlier_publications
 from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.year.cycles import list_milestones
+from services.reporting.projections.year.milestones import list_milestones
 from services.reporting.snapshot import read_snapshot
 from tests.pledges import scenarios as pledges
 from tests.reporting.entries import CYCLE

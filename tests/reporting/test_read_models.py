@@ -19,11 +19,8 @@ from services.reporting.projections.log.timeline import find_timeline_entry, tim
 from services.reporting.projections.nominations import list_eligibility_results
 from services.reporting.projections.officers.officers import officers_by_year, read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.registry.unit_queries import (
-    find_unit,
-    get_name_lookup,
-    list_cluster_members,
-)
+from services.reporting.projections.registry.members import list_cluster_members
+from services.reporting.projections.registry.unit_queries import find_unit, get_name_lookup
 from services.reporting.projections.rulebook.rules import (
     find_general_regulation,
     find_rulebook,
@@ -37,7 +34,8 @@ from services.reporting.projections.scoring.score_queries import (
 )
 from services.reporting.projections.voting.ballot_queries import ballot_details, list_ballots
 from services.reporting.projections.year.board import read_progress_board
-from services.reporting.projections.year.cycles import all_cycles, list_milestones
+from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.projections.year.milestones import list_milestones
 from services.reporting.projector import Projector
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from tests.reporting import secret_ballot
@@ -159,11 +157,9 @@ def test_a_unit_is_called_what_it_was_called_on_the_day(engine: Engine) -> None:
     with read_snapshot(follow(engine, log)) as read:
         called = get_name_lookup(read)
         assert called.short_name("LCA", date(2020, 12, 31)) == "Sở VHTTDL Lào Cai"
-        assert (
-            called.short_name("LCA", date(2021, 1, 1))
-            == called.short_name("LCA")
-            == "Sở VH Lào Cai"
-        )
+        assert called.short_name("LCA", date(2021, 1, 1)) == "Sở VH Lào Cai"
+        # The log has not reached the day of the new name.
+        assert called.short_name("LCA") == "Sở VHTTDL Lào Cai"
         assert called.short_name("XXX") == "XXX"
 
 

@@ -21,8 +21,8 @@ from services.reporting.projections.recording import offices, records
 from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.registry.imported_awards import list_imported_awards
-from services.reporting.projections.registry.joining import read_joining_days
-from services.reporting.projections.registry.unit_queries import list_cluster_members, unit_codes
+from services.reporting.projections.registry.members import list_cluster_members, read_joining_days
+from services.reporting.projections.registry.unit_queries import unit_codes
 from services.reporting.projections.reports.period_reports import list_period_reports
 from services.reporting.projections.rulebook import requirements, rules
 from services.reporting.projections.scoring.ranking import find_ranking, ranking_versions

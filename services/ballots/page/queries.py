@@ -14,7 +14,7 @@ from services.ballots.page.setup import (
     VoteStatus,
 )
 from thidua.clock import local_day
-from thidua.deciding.registry import Frame, regulation_in_force
+from thidua.deciding.registry import Frame, name_on, regulation_in_force
 from thidua.deciding.state import registry_of
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import trustees_of
@@ -165,9 +165,9 @@ def _cluster_and_year(registry: Registry, subject: str) -> str:
 
 def _unit_name(registry: Registry, unit: str, day: date) -> str:
     # A unit that was registered by mistake may have been withdrawn after the roll was fixed.
-    history = registry.units[unit].names if unit in registry.units else ()
-    names = [name for name in history if name.valid_from <= day]
-    return names[-1].name_vi if names else unit
+    if unit not in registry.units:
+        return unit
+    return name_on(registry.units[unit].names, day).name_vi
 
 
 def _active_signing_keys(registry: Registry, unit: str) -> list[Key]:

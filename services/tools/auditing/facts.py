@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from datetime import date
 from functools import cached_property
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar, cast
 
@@ -14,21 +15,16 @@ from services.reporting.projections.log.corrections import (
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.units import (
-    ClusterFormed,
-    ClusterOrganised,
-    DatedName,
     RegulationIssuedV4,
-    UnitReferenced,
-    UnitRegisteredV2,
 )
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import OF_FRAMES, evolve_registry
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import recorded_event
-from thidua.deciding.registry import Registry
+from thidua.deciding.registry import Frame, Name, Registry, name_on, regulation_in_force
 from thidua.deciding.state import registry_of, touched
 from thidua.log.entry import read_entry
-from thidua.words.terms import Terms, by_name
+from thidua.words.terms import Terms
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -61,6 +57,8 @@ class CycleEvents:
     history: list[RecordedEvent[EventData]]
     other_years: list[RecordedEvent[EventData]] = field(default_factory=list)
     """The events that open the cluster's other years and name their officers."""
+    day: date | None = None
+    """The day whose names the units have; by default that of the last act."""
 
     def with_other_years(self) -> list[RecordedEvent[EventData]]:
         """Return ``history`` and ``other_years`` together, in log order."""
@@ -114,15 +112,7 @@ class CycleEvents:
 
     def terms(self, year: int) -> Terms:
         """Return the words that the cluster uses in *year* for itself, its officers and its years."""
-        cluster = self.cycle.split("/")[1]
-        earlier = self.all_of_type(
-            ClusterOrganised, lambda data: data.cluster == cluster and data.year <= year
-        )
-        by_year = {recorded.data.year: recorded.data.organisation for recorded in earlier}
-        if by_year:
-            return by_year[max(by_year)].terms
-        named = self.last_of_type(ClusterFormed, lambda data: data.cluster == cluster)
-        return by_name(named.data.name_vi if named else "")
+        return self.registry.terms(Frame(self.cycle).cluster, year)
 
     def all_of_type(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
@@ -147,20 +137,23 @@ class CycleEvents:
 
         A regulation that names the cluster takes precedence over the authority's general regulation.
         """
-        _, cluster, year = self.cycle.split("/")
-        of_year = [
-            item for item in self.events_in_force(RegulationIssuedV4) if item.data.year == int(year)
-        ]
-        own = (item for item in of_year if cluster in item.data.clusters)
-        general = (item for item in of_year if item.data.group is None)
-        return next(own, None) or next(general, None)
+        in_force = regulation_in_force(self.registry, Frame(self.cycle))
+        return self.last_of_type(RegulationIssuedV4, lambda data: data is in_force)
 
-    def unit_name(self, unit: str) -> UnitRegisteredV2 | DatedName | None:
-        """Return the names of a unit of this authority or of another, or ``None`` if the registry does not have it."""
-        if registered := self.last_of_type(UnitRegisteredV2, lambda data: data.unit == unit):
-            return registered.data
-        referenced = self.last_of_type(UnitReferenced, lambda data: data.unit == unit)
-        return None if referenced is None else referenced.data.names[-1]
+    def unit_name(self, unit: str) -> Name | None:
+        """Return a unit's name on ``day``, or ``None`` if the registry does not have the unit."""
+        if unit not in self.registry.units:
+            return None
+        return name_on(self.registry.units[unit].names, self.day or self._last_day)
+
+    def on_day(self, day: date) -> CycleEvents:
+        """Return the same events with the names of *day*, which the paper of that day's act has too."""
+        return replace(self, day=day)
+
+    @cached_property
+    def _last_day(self) -> date:
+        days = (one.event.day for one in self.history if one.event.subject == self.cycle)
+        return max(days, default=date.max)
 
     def find_by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
         """Return the event with the given hash, or ``None``."""
@@ -214,6 +207,7 @@ class CycleEvents:
             self.cycle,
             [recorded for recorded in self.history if recorded.position < position],
             [recorded for recorded in self.other_years if recorded.position < position],
+            self.day,
         )
 
 

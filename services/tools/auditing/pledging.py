@@ -9,6 +9,7 @@ from services.tools.auditing.names import name_the_units
 from thidua._language import Bilingual
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.deciding.registry import last_day_as_member
 from thidua.words.events import event_name
 
 if TYPE_CHECKING:
@@ -148,14 +149,14 @@ def explain_unit(facts: CycleEvents, chain: Explanation, unit: str) -> None:
         wire_type = event.data.TYPE
         chain.add_event(event, event_name(wire_type, "vi"), event_name(wire_type, "en"))
     memberships: dict[str, Bilingual] = {}
-    for recorded in facts.events:
-        data = recorded.data
-        if isinstance(data, u.MembershipStarted) and data.unit == unit:
-            memberships[data.cluster] = Bilingual(data.cluster, data.cluster)
-        elif isinstance(data, u.MembershipEnded) and data.unit == unit:
-            memberships[data.cluster] = Bilingual(
-                f"{data.cluster} đến hết {data.last_day:%d/%m/%Y}",
-                f"{data.cluster} until {data.last_day}",
+    for membership in facts.registry.memberships:
+        if membership.unit != unit:
+            continue
+        cluster = membership.cluster
+        memberships[cluster] = Bilingual(cluster, cluster)
+        if last_day := last_day_as_member(membership.last_day, facts.registry.units[unit].ended):
+            memberships[cluster] = Bilingual(
+                f"{cluster} đến hết {last_day:%d/%m/%Y}", f"{cluster} until {last_day}"
             )
     listed = sorted(memberships.values())
     chain.conclusion = Bilingual(

@@ -39,13 +39,18 @@ class YearResult(NamedTuple):
 def list_results(facts: CycleEvents, sentence_at: Callable[[int], str]) -> dict[Key, YearResult]:
     """Return the results that the year has after *facts*."""
     results: dict[Key, YearResult] = {}
-    if facts.last_of_type(u.RankingConsolidatedV3) is not None:
-        results["ranking",] = _ranking(facts)
+    if ranking := facts.last_of_type(u.RankingConsolidatedV3):
+        approval = facts.last_of_type(
+            b.RankingApproved, lambda data: data.ranking == ranking.data.version
+        )
+        results["ranking",] = _ranking(facts.on_day((approval or ranking).event.day))
     outcomes = {
-        one.data.ballot: one.data for one in facts.history if isinstance(one.data, b.OutcomeDecided)
+        one.data.ballot: (one.data, one.event.day)
+        for one in facts.history
+        if isinstance(one.data, b.OutcomeDecided)
     }
-    for ballot, outcome in outcomes.items():
-        results["ballot", ballot] = _ballot(facts, outcome)
+    for ballot, (outcome, day) in outcomes.items():
+        results["ballot", ballot] = _ballot(facts.on_day(day), outcome)
     results.update(_stated_results(facts, sentence_at))
     return results
 
@@ -119,7 +124,7 @@ def _stated_by(facts: CycleEvents, data: EventData) -> tuple[Key, str] | None:
             return ("decision", data.unit, data.title), _title(facts, data.title)
         case b.OfficerRecognised() | b.RecognitionRefused():
             name = both("Công nhận kết quả bầu", "Recognition of an election")
-            return ("decision", data.office), name
+            return ("decision", data.unit, data.office), name
         case _:
             return None
 

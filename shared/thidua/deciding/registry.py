@@ -7,7 +7,7 @@ the log, so roles are checked the same way everywhere.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import lru_cache
@@ -24,6 +24,7 @@ from thidua.deciding._name_changes import NameChange
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import RecordingPermissions
 from thidua.deciding._rule_versions import CHAIR_SUCCESSION_SINCE, MEMBERS_OF_THE_CYCLE_YEAR_SINCE
+from thidua.words._years import year_dates
 from thidua.words.terms import Terms, by_name
 
 __all__ = [
@@ -58,6 +59,11 @@ class Name:
     valid_from: date
 
 
+def name_on(names: Sequence[Name], day: date) -> Name:
+    """Return the one of a unit's *names*, oldest first, that it has on *day*. Before it exists, that is the first."""
+    return next((name for name in reversed(names) if name.valid_from <= day), names[0])
+
+
 @dataclass(frozen=True)
 class Unit:
     """A registered organisation, identified by its code; ``ended`` is the first day on which it no longer exists."""
@@ -88,6 +94,13 @@ class Membership:
     def holds(self, day: date) -> bool:
         """Return whether the membership is in force on *day*."""
         return self.valid_from <= day and (self.last_day is None or day <= self.last_day)
+
+
+def last_day_as_member(last_day: date | None, unit_ended: date | None) -> date | None:
+    """Return the last day of a membership, which also ends when its unit merges or is dissolved."""
+    if unit_ended is None:
+        return last_day
+    return min(last_day or date.max, unit_ended - timedelta(days=1))
 
 
 Restructuring = u.UnitMerged | u.UnitSplit | u.UnitDissolved
@@ -409,8 +422,13 @@ def _previous_cycle_subject(subject: str) -> str:
 def cycle_date_range(registry: Registry, frame: Frame) -> tuple[date, date]:
     """Return the first and the last day of a cycle's year, which begins in its cluster's first month."""
     year = frame.year
-    month = registry.organised(frame.cluster, year).first_month
-    return date(year, month, 1), date(year + 1, month, 1) - timedelta(days=1)
+    return year_dates(year, registry.organised(frame.cluster, year).first_month)
+
+
+def nearest_day_of_year(registry: Registry, frame: Frame, day: date) -> date:
+    """Return *day* if it lies in a cycle's year, or else the year's first or last day."""
+    first, last = cycle_date_range(registry, frame)
+    return min(max(day, first), last)
 
 
 def members_in_cycle_year(
@@ -432,8 +450,8 @@ def active_members(registry: Registry, frame: Frame, day: date, version: int) ->
 
 def members_since(registry: Registry, frame: Frame, day: date) -> tuple[str, ...]:
     """Return the units that belong to the cluster at any time from *day* to the end of the cycle's year; a later day stands for its last."""
-    first, last = cycle_date_range(registry, frame)
-    day = min(max(day, first), last)
+    _, last = cycle_date_range(registry, frame)
+    day = nearest_day_of_year(registry, frame, day)
     members = registry._members_since.get((frame.subject, day))
     if members is None:
         # A unit's time in the cluster starts on one of these days.
@@ -454,8 +472,7 @@ def _cycle_members(registry: Registry, frame: Frame, day: date, version: int) ->
     if members is None:
         ranking_day = day
         if version >= MEMBERS_OF_THE_CYCLE_YEAR_SINCE:
-            first, last = cycle_date_range(registry, frame)
-            ranking_day = min(max(day, first), last)
+            ranking_day = nearest_day_of_year(registry, frame, day)
         ranked = registry.members(frame.cluster, ranking_day)
         active = tuple(unit for unit in ranked if registry.units[unit].exists(day))
         members = cache[key] = _CycleMembers(ranked, active)
@@ -585,6 +602,19 @@ def more_deputies(registry: Registry, frame: Frame, day: date, version: int = 1)
     )
 
 
+def acting_deputies(
+    registry: Registry, frame: Frame, before: Frame, day: date, version: int
+) -> tuple[str, ...]:
+    """Return every unit that has the role of deputy on *day*, in order of appointment."""
+    members = active_members(registry, frame, day, version)
+    in_office = _cycle_of_current_deputies(frame, before)
+    earlier = _earlier_deputies_in_office(registry, in_office, members)[::-1]
+    latest = acting_deputy(registry, frame, before, day, version)
+    if latest is None:
+        return earlier
+    return (*earlier, latest)
+
+
 def _earlier_deputies_in_office(
     registry: Registry, frame: Frame, members: tuple[str, ...]
 ) -> tuple[str, ...]:
@@ -637,9 +667,6 @@ def roles_held(
             roles.add(Role.MEMBER)
         if unit == acting_chair(registry, frame, before, day, version):
             roles.add(Role.CHAIR)
-        deputies = _earlier_deputies_in_office(
-            registry, _cycle_of_current_deputies(frame, before), members
-        )
-        if unit in (acting_deputy(registry, frame, before, day, version), *deputies):
+        if unit in acting_deputies(registry, frame, before, day, version):
             roles.add(Role.DEPUTY)
     return frozenset(roles)

@@ -12,7 +12,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
-from pydantic import ValidationError
+from pydantic import PrivateAttr, ValidationError
 
 from thidua._language import both, concat, fill, message_of
 from thidua.contracts import CONTRACTS, upcast, wire_names
@@ -20,9 +20,10 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Figure, Points, Value
 from thidua.contracts.envelope import CYCLE_SUBJECT
-from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Rounding, ScoringTableV4, parents
+from thidua.deciding.registry import regulation_in_force
 from thidua.errors import RejectError, ThiduaError
+from thidua.excel._replay import Attributes, ReplayedYear, read_attributes
 from thidua.excel.faults import quoted
 from thidua.signing import parse_jws
 
@@ -131,6 +132,7 @@ class RawEvent(Value):
     type: str
     subject: str
     data: dict[str, Any]
+    _attributes: Attributes = PrivateAttr(default=Attributes())
 
     def parsed(self) -> EventData | None:
         """Return the event's typed data, or ``None`` if the type is unknown or the data fails validation."""
@@ -219,9 +221,11 @@ def _event_from_jws(token: str, number: int, name: object) -> RawEvent:
 
 def _event_from_dict(value: dict[str, Any], number: int, name: object) -> RawEvent:
     try:
-        return RawEvent(type=value["type"], subject=value["subject"], data=value["data"])
+        event = RawEvent(type=value["type"], subject=value["subject"], data=value["data"])
     except (KeyError, ValidationError):
         raise EventsFileError(name, number, "type, subject, data") from None
+    event._attributes = read_attributes(value)
+    return event
 
 
 def gather(kind: Kind, events: Iterable[RawEvent], cycle: str | None = None) -> Rules:
@@ -235,21 +239,22 @@ def gather(kind: Kind, events: Iterable[RawEvent], cycle: str | None = None) -> 
     subject = cycle or _find_single_cycle_in_events(events)
     if not CYCLE_SUBJECT.fullmatch(subject):
         raise RulesMissingError(f"năm thi đua “{quoted(subject)}”, dạng BVHTTDL/BGPB/2020")
-    parsed_events = [
-        (event.subject, data) for event in events if (data := event.parsed()) is not None
-    ]
-    of_cycle = [data for where, data in parsed_events if where == subject]
-    rulebooks = [data for data in of_cycle if isinstance(data, u.RulebookAdoptedV5)]
-    drafts = [data for data in of_cycle if isinstance(data, p.PledgeDraftedV3)]
-    revised = {d.target: d.value for d in of_cycle if isinstance(d, p.TargetRevisedV2)}
+    year = ReplayedYear(subject)
+    for event in events:
+        if (data := event.parsed()) is not None:
+            year.apply(event.subject, data, event._attributes)
+    pledge, revised = year.pledge()
     return rules_of(
         kind,
         subject,
-        rulebook=rulebooks[-1] if rulebooks else None,
-        regulation=_find_regulation(parsed_events, subject),
-        pledge=drafts[-1] if drafts else None,
+        rulebook=year.frame.rulebook,
+        regulation=regulation_in_force(year.registry, year.frame),
+        pledge=pledge,
         revised=revised,
-        units=_member_units(parsed_events, subject),
+        units=tuple(
+            Named(code=code, name=name.short_vi, full=name.name_vi)
+            for code, name in year.members().items()
+        ),
     )
 
 
@@ -334,56 +339,6 @@ def _find_single_cycle_in_events(events: tuple[RawEvent, ...]) -> str:
         )
         raise RulesMissingError(which)
     return subjects[0]
-
-
-def _find_regulation(
-    events: list[tuple[str, EventData]], subject: str
-) -> u.RegulationIssuedV4 | None:
-    """Return the year's regulation for the cluster: the one for its group of clusters, or else the general one."""
-    authority, cluster, year = subject.split("/")
-    by_group: dict[str | None, u.RegulationIssuedV4] = {}
-    for where, data in events:
-        item = withdrawn_event_data(data) if isinstance(data, u.RegistryEventWithdrawn) else data
-        if isinstance(item, u.RegulationIssuedV4) and (where, item.year) == (authority, int(year)):
-            if item is data:
-                by_group[item.group] = item
-            else:
-                by_group.pop(item.group, None)
-    own = (regulation for regulation in by_group.values() if cluster in regulation.clusters)
-    return next(own, by_group.get(None))
-
-
-def _member_units(events: list[tuple[str, EventData]], subject: str) -> tuple[Named, ...]:
-    """Return the units that are members of the cluster in the cycle's year, with their latest names."""
-    authority, cluster, year = subject.split("/")
-    names: dict[str, tuple[str, str]] = {}
-    members: dict[str, None] = {}
-    for where, data in events:
-        if isinstance(data, (u.UnitRegisteredV2, u.UnitRenamedV2)):
-            names[data.unit] = data.short_vi, data.name_vi
-        elif where != authority:
-            continue
-        elif isinstance(data, u.UnitReferenced):
-            names[data.unit] = data.names[-1].short_vi, data.names[-1].name_vi
-        elif isinstance(data, u.UnitReferenceEnded) and data.last_day.year < int(year):
-            members.pop(data.unit, None)
-        elif isinstance(data, u.MembershipStarted):
-            if data.cluster == cluster and data.valid_from.year <= int(year):
-                members[data.unit] = None
-        elif (
-            isinstance(data, u.MembershipEnded)
-            and data.cluster == cluster
-            and data.last_day.year < int(year)
-        ):
-            members.pop(data.unit, None)
-        elif isinstance(data, u.RegistryEventWithdrawn):
-            item = withdrawn_event_data(data)
-            if isinstance(item, u.MembershipStarted) and item.cluster == cluster:
-                members.pop(item.unit, None)
-            elif isinstance(item, u.MembershipEnded) and item.cluster == cluster:
-                members[item.unit] = None
-    named_units = ((code, *names.get(code, (code, ""))) for code in members)
-    return tuple(Named(code=code, name=name, full=full) for code, name, full in named_units)
 
 
 # Former names, which released programs import.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import date, timedelta
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
@@ -68,3 +69,8 @@ def joint_name(kinds: Iterable[YearKind], number: int, *, english: bool = False)
     """Name the years of several *kinds* that are shown together: ``2025 và năm học 2025–2026``."""
     names = dict.fromkeys(kind.name(number, english=english) for kind in sorted(kinds))
     return (" / " if english else " và năm ").join(names) or f"{number}"
+
+
+def year_dates(year: int, first_month: int) -> tuple[date, date]:
+    """Return the first and the last day of the year that begins in *first_month* of *year*."""
+    return date(year, first_month, 1), date(year + 1, first_month, 1) - timedelta(days=1)

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from datetime import date, timedelta
+from datetime import date
 from typing import Final, NamedTuple
 
-from thidua.words._years import YearKind
+from thidua.words._years import YearKind, year_dates
 
 _DEFAULT_TERM_PATTERN: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụm|cụm|Giám đốc(?! Sở)")
 
@@ -63,7 +63,7 @@ class Terms(NamedTuple):
 
     def last_day(self, year: int) -> date:
         """Return the last day of the cycle that begins in *year*."""
-        return date(year + 1, self.first_month, 1) - timedelta(days=1)
+        return year_dates(year, self.first_month)[1]
 
     def span(self, year: int) -> str:
         """Return the calendar years that a cycle covers: ``2020`` or ``2024–2025``."""

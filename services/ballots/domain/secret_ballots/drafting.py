@@ -40,6 +40,7 @@ from thidua.contracts.rulebook import Question
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding._rule_versions import KEYS_OF_MISSED_DECRYPTION_RETIRED_SINCE
 from thidua.deciding.offers import Offer, free_name
+from thidua.deciding.registry import name_on
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.voting import setup
@@ -312,12 +313,10 @@ def _voting_round_number(draft: s.ElectionDrafted, cycle: Cycle) -> int:
 
 def _current_unit_name(code: str, context: EventContext) -> str:
     """Return the unit's current Vietnamese name, or its code if it has none."""
-    names = [
-        name.name_vi
-        for name in context.registry.units[code].names
-        if name.valid_from <= context.day
-    ]
-    return names[-1] if names else code
+    name = name_on(context.registry.units[code].names, context.day)
+    if context.day < name.valid_from:
+        return code
+    return name.name_vi
 
 
 def _invalid_trustees_refusal(rule: str, given: str) -> Refused:

@@ -23,7 +23,6 @@ from thidua.contracts._declared import BY_WORD
 from thidua.contracts.base import Role
 from thidua.deciding import Refused
 from thidua.deciding.offers import _try_candidate
-from thidua.deciding.registry import acting_chair
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -213,10 +212,7 @@ class _Search:
             teams = (team for team in plan.teams if unit in team.checks)
             offices.extend(code for team in teams for code in (team.lead, *team.members))
         if Role.CHAIR in kind.ROLES:
-            registry = ledger.registry(frame.authority)
-            before = ledger.frame(frame.before)
-            offices.append(acting_chair(registry, frame, before, day, ledger.units.version()))
-            offices.extend(officer.unit for officer in (frame.chair, frame.deputy) if officer)
+            offices.extend(ledger.officers(self._cycle, day).units)
         if Role.AUTHORITY in kind.ROLES:
             offices.append(frame.authority)
         return [office for office in dict.fromkeys(offices) if office]

@@ -41,7 +41,7 @@ from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
-from thidua.deciding.registry import Frame, regulation_in_force
+from thidua.deciding.registry import Frame, name_on, regulation_in_force
 from thidua.words._instructions import instruction
 from thidua.words._years import SCHOOL, joint_span
 from thidua.words.codes import WORDS
@@ -167,7 +167,7 @@ class DisplayNames:
         # The registry is in memory, and can hold a thousand units.
         english, latest = self._formatter.english, {}
         for code, unit in sorted(registry.units.items()):
-            name = unit.names[-1]
+            name = name_on(unit.names, self._day)
             latest[code] = (english and name.name_en) or name.short_vi
         return sorted_by_name(latest)
 

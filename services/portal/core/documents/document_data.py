@@ -15,12 +15,13 @@ from services.portal.core.documents.signers import title_issuer
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import cluster_report
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.recording.offices import Office, find_office
-from services.reporting.projections.registry.unit_queries import (
-    get_name_lookup,
-    list_cluster_members,
+from services.reporting.projections.registry.members import (
+    day_within_year,
+    list_year_members,
 )
+from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.scoring.ranking import (
     Ranking,
@@ -33,6 +34,7 @@ from services.reporting.projections.year.cycles import steps
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
+from thidua.deciding._officers import ActingOfficers
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -76,12 +78,16 @@ class DocumentData:
         self, moment: date | str | None, rulebook: int | Ranking | None = None
     ) -> DocumentData:
         """
-        Return a copy of this data source with the names, members, officers, targets and rulebook that applied at a given time.
+        Return a copy of this data source with the names, members, officers, deadlines, targets and rulebook that applied at a given time.
 
         Pass ``None`` as the time if the documented act has not happened yet. Pass *rulebook* if the act cites
         a particular version of the rulebook, or a ranking, which keeps the rulebook of its time.
         """
-        return replace(self, signed_on=to_day(moment) if moment else None, cited_rulebook=rulebook)
+        day = None
+        if moment:
+            day = to_day(moment)
+        formatter = self.formatter.with_names_on(day)
+        return replace(self, signed_on=day, cited_rulebook=rulebook, formatter=formatter)
 
     def precedes_signing(self, moment: date | str | None) -> bool:
         """Return whether the time *moment* is not later than the document's signing date."""
@@ -90,11 +96,8 @@ class DocumentData:
     @cached_property
     def document_date(self) -> date:
         """The date that the document describes: its signing date, or else today, but within the cycle's year."""
-        return self.signed_on or self._clamp_to_cycle_year(local_day(self.latest_entry_time))
-
-    def _clamp_to_cycle_year(self, day: date) -> date:
-        terms = self.formatter.terms
-        return min(max(day, date(self.year, terms.first_month, 1)), terms.last_day(self.year))
+        today = local_day(self.latest_entry_time)
+        return self.signed_on or day_within_year(self.read, self.cycle, today)
 
     def cycle_at_year_offset(self, offset: int) -> str:
         """Return the same cluster's cycle *offset* years later."""
@@ -184,8 +187,8 @@ class DocumentData:
 
     @cached_property
     def regulation(self) -> u.RegulationIssuedV4 | None:
-        """The authority's regulation for the year."""
-        return cycle_regulation(self.read, self.cycle)
+        """The authority's regulation for the year, with the deadlines of the document's date."""
+        return cycle_regulation(self.read, self.cycle, self.signed_on)
 
     @cached_property
     def rulebook(self) -> Rulebook | None:
@@ -211,10 +214,7 @@ class DocumentData:
     @cached_property
     def units(self) -> list[str]:
         """The cluster's members on the document's date, or on the nearest day of the year, in the office's order."""
-        day = self._clamp_to_cycle_year(self.document_date)
-        return self.sort_as_listed(
-            list_cluster_members(self.read, self.authority, self.cluster, day)
-        )
+        return self.sort_as_listed(list_year_members(self.read, self.cycle, self.document_date))
 
     @cached_property
     def ranking(self) -> Ranking | None:

@@ -23,6 +23,7 @@ from services.portal.core.documents.legal_bases import (
     year_legal_bases,
 )
 from services.portal.core.documents.letterheads import (
+    as_of_typed_date,
     authority_letterhead,
     cluster_letterhead,
     unit_letterhead,
@@ -118,7 +119,7 @@ def _opening_blocks(
     data: DocumentData, head: Letterhead, sign: str, kind: str, subject: str, to: str | None
 ) -> tuple[Block, ...]:
     # A submission is the one document of a cluster or unit on which an award's legality rests.
-    law = emulation_law(data.document_date) if sign == "TTr" else ()
+    law = emulation_law(as_of_typed_date(data).document_date) if sign == "TTr" else ()
     blocks: list[Block] = [head, DRAFT_NOTICE, Title(kind, subject)]
     if to is not None:
         blocks.append(Addressees((to,)))

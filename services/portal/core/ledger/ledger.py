@@ -27,9 +27,10 @@ from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
 from thidua.contracts import service_of
 from thidua.contracts.envelope import outline
+from thidua.deciding._officers import ActingOfficers, Seat, named_seats, officers_on
 from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.log_index import recorded_event
-from thidua.deciding.registry import Frame, members_in_cycle_year
+from thidua.deciding.registry import Frame, active_members, members_in_cycle_year
 from thidua.deciding.state import Folded
 from thidua.log.entry import read_entry
 from thidua.signing import payload_of
@@ -136,6 +137,22 @@ class Ledger:
         """Return the units that are members of a cycle's cluster in that year, as known on the given day."""
         frame, version = Frame(subject), self.units.version()
         return members_in_cycle_year(self.registry(frame.authority), frame, day, version)
+
+    def active_members(self, subject: str, day: date) -> tuple[str, ...]:
+        """Return those of a cycle's members that still exist on *day*, and so can act."""
+        frame = Frame(subject)
+        return active_members(self.registry(frame.authority), frame, day, self.units.version())
+
+    def officers(self, subject: str, day: date) -> ActingOfficers:
+        """Return the units that may act as a cycle's chair and deputies on *day*."""
+        frame = self.frame(subject)
+        registry = self.registry(frame.authority)
+        return officers_on(registry, frame, self.frame(frame.before), day, self.units.version())
+
+    def seats(self, subject: str, day: date) -> list[Seat]:
+        """Return the offices for which a cycle has named a unit, as on *day*."""
+        frame = self.frame(subject)
+        return named_seats(self.registry(frame.authority), frame, day)
 
     def commendation_titles(self, subject: str, commendation: str) -> frozenset[str]:
         """Return the codes of the titles with which a commendation may be proposed or granted."""

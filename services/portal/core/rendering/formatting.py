@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from copy import copy
 from datetime import date, time
 from decimal import Decimal, InvalidOperation
 from functools import cached_property
@@ -90,6 +91,7 @@ class Formatter:
         self.root = "/en" if self.english else ""
         self._names = get_name_lookup(read) if read else None
         self._read = read
+        self._day: date | None = None
         self._record_subject = cycle
         self._scope = scope = cluster or (
             cycle if cycle and parse_subject(cycle).is_cycle else None
@@ -126,6 +128,12 @@ class Formatter:
         if subject not in self._by_subject:
             self._by_subject[subject] = Formatter(self.language, self._read, subject)
         return self._by_subject[subject]
+
+    def with_names_on(self, day: date | None) -> Formatter:
+        """Return a copy that names units as on *day*, or else as on the day of the last log entry."""
+        dated = copy(self)
+        dated._day = day
+        return dated
 
     def year(self, year: int) -> str:
         """
@@ -217,7 +225,7 @@ class Formatter:
         if self._names is None:
             return code
         in_full = self.english and not self._lacks_english_name(code)
-        return self.full_name(code) if in_full else self._names.short_name(code)
+        return self.full_name(code) if in_full else self._names.short_name(code, self._day)
 
     def _lacks_english_name(self, code: str) -> bool:
         names = self._names
@@ -225,7 +233,7 @@ class Formatter:
 
     def full_name(self, code: str) -> str:
         """Return the full name of a unit, an authority, or a cluster given as ``<authority>/<cluster>``."""
-        return self._names.full_name(code, english=self.english) if self._names else code
+        return self._names.full_name(code, self._day, english=self.english) if self._names else code
 
     def sort_by_name(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units or clusters, sorted by name."""

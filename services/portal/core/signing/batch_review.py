@@ -14,10 +14,11 @@ from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
 from services.portal.core.signing.salary_warnings import salary_warnings
 from services.reporting.projections.registry.year_kinds import own_year_kind
-from thidua.clock import format_instant
+from thidua.clock import format_instant, local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import HonourRulesSetV2
+from thidua.deciding.registry import name_on
 from thidua.words._years import joint_span
 from thidua.words.events import event_name
 
@@ -225,7 +226,7 @@ class _NameLookup:
             return
         if vocabulary in {"unit", "tied"} and code in registry.units:
             # The read models do not know the units that the batch itself registers.
-            name = registry.units[code].names[-1].short_vi
+            name = name_on(registry.units[code].names, local_day(self._plan.at)).short_vi
         else:
             names = DisplayNames(
                 self._plan.ledger, self._request.read, formatter, subject, self._plan.at

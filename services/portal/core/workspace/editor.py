@@ -26,18 +26,15 @@ from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.recorded import RecordedYear
 from thidua.client.validation import faults_in
 from thidua.clock import local_day
-from thidua.contracts import Role
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import Office
 from thidua.contracts.base import next_year
 from thidua.deciding._recording_state import signer_code
 from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
 from thidua.deciding.registry import (
-    acting_chair,
     cycle_date_range,
     members_since,
     regulation_in_force,
-    roles_held,
 )
 
 if TYPE_CHECKING:
@@ -281,12 +278,9 @@ class YearEditor:
         """Return the code of whoever performs an act of *actor*; for ``OFFICER``, the signer if it is one, or else the chair on *day*."""
         if actor != OFFICER:
             return self.frame.authority if actor == AUTHORITY else actor
-        ledger = self.ledger
-        state = (self.registry, self.frame, ledger.frame(self.frame.before))
-        version = ledger.units.version()
-        if roles_held(self.request.source, *state, self.today, version) & {Role.CHAIR, Role.DEPUTY}:
+        if self.request.code in self.ledger.officers(self.cycle, self.today).units:
             return self.request.code
-        return acting_chair(*state, day or self.today, version)
+        return self.ledger.officers(self.cycle, day or self.today).chair
 
     def lock_reason(self, actor: str, item: RecordedItem[EventData] | None = None) -> str:
         """Return who can change an *item* of *actor*, or nothing if the signer can."""

@@ -6,6 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.request_context import ROOT
+from services.portal.core.documents.dates import to_day
 from services.portal.features.agenda.calendar_file import CalendarEntry
 from services.portal.features.home.cycle_view import CycleView, registries_and_cycles_of_unit
 from services.reporting.progress import OUTSTANDING
@@ -144,7 +145,7 @@ class _CycleCalendarBuilder:
                 "resumes": t("Hội nghị họp lại", "Conference resumes"),
             }
             for column, title in titles.items():
-                if row[column]:
+                if row[column] and self._is_member_on(row[column]):
                     yield CalendarEntry(
                         f"{self._view.cycle}/conference/{row['conference']}/{column}",
                         self._format_entry_title(title),
@@ -158,7 +159,8 @@ class _CycleCalendarBuilder:
         """Yield calendar entries for the score checks and inspections that the unit carries out or undergoes."""
         view, words = self._view, self._words
         for team in view.cross_check_teams:
-            if self._code in (*team["members"], *team["checks"]):
+            is_involved = self._code in (*team["members"], *team["checks"])
+            if is_involved and self._is_member_on(team["starts"]):
                 title = (
                     words.t("Đi chấm điểm chéo", "Cross-check of other units")
                     if self._code in team["members"]
@@ -174,7 +176,9 @@ class _CycleCalendarBuilder:
                     details=self._describe_visit_participants(team["lead"], team["checks"]),
                 )
         for row in view.request.read.rows(inspections, cycle=view.cycle):
-            if row["starts"] and self._code in (*row["members"], *row["inspected"], row["lead"]):
+            if not row["starts"] or not self._is_member_on(row["starts"]):
+                continue
+            if self._code in (*row["members"], *row["inspected"], row["lead"]):
                 yield CalendarEntry(
                     f"{view.cycle}/inspection/{row['inspection']}",
                     self._format_entry_title(words.t("Kiểm tra phong trào thi đua", "Inspection")),
@@ -188,6 +192,10 @@ class _CycleCalendarBuilder:
         t, name = self._words.t, self._words.name
         units = ", ".join(map(name, visited))
         return f"{t('Chủ trì', 'Led by')}: {name(lead)}\n{t('Đơn vị', 'Units')}: {units}"
+
+    def _is_member_on(self, moment: str) -> bool:
+        view = self._view
+        return self._code in view.request.ledger.active_members(view.cycle, to_day(moment))
 
     def _build_deadline_entry(
         self, key: str, name: str, when: date | datetime, *, is_done: bool = False

@@ -10,7 +10,7 @@ from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFT
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
-from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
@@ -26,6 +26,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
+from thidua.deciding._officers import ActingOfficers
 from thidua.deciding.registry import heirs
 
 if TYPE_CHECKING:

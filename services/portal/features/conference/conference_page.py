@@ -85,7 +85,7 @@ class _ConferencePage(DeskPages):
         """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit unless their session names it."""
         ledger = self.live.latest_snapshot()
         require_found(ledger.frame(cycle).opened or None, cycle)
-        members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
+        members = ledger.active_members(cycle, local_day(ledger.now(self.clock.now())))
         reader = READER.get()
         key = (
             ledger.registry(parse_subject(cycle).authority).keys.get(reader.name)
@@ -214,8 +214,7 @@ class _ConferencePage(DeskPages):
             for_all=hall.render_once,
             latest_result=lambda: latest_result_position(request.read, cycle=cycle),
             join=join,
-            may_record=request.code
-            in {of_year.authority, view.led.chair, view.led.deputy, *recorders},
+            may_record=request.code in {of_year.authority, *view.led.units, *recorders},
             qr=qr_code(join, formatter.t("Mã QR của địa chỉ này", "QR code of this address")),
             agree=ballot_counts_match,
             keyless=screen.keyless,

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING
 from services.ballots import queries as ballots
 from services.portal.features.conference.conference import conference_view, shorten_names
 from thidua.clock import local_day
-from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,8 +27,7 @@ class Hall:
     def __init__(self, request: DeskRequest, cycle: str) -> None:
         ledger = request.ledger
         today = local_day(request.now)
-        units = ledger.registry(parse_subject(cycle).authority).units
-        members = tuple(unit for unit in ledger.members(cycle, today) if units[unit].exists(today))
+        members = ledger.active_members(cycle, today)
         self.view = conference_view(request.read, cycle, members)
         self.short_names = shorten_names({unit: request.formatter.name(unit) for unit in members})
         self.state = ballots.YearEndState(ledger.ballots, cycle, request.now)

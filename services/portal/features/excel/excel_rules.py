@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 import json
-from datetime import date
 from typing import TYPE_CHECKING
 
+from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
-from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.registry.unit_queries import (
-    get_name_lookup,
-    list_cluster_members,
-)
+from services.reporting.projections.registry.members import list_year_members
+from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.year.cycles import find_cycle
-from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import pledges as p
 from thidua.excel.rules import Kind, Named, Rules, RulesMissingError, rules_of
 
@@ -27,15 +23,9 @@ def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:
     summary = find_cycle(read, cycle)
     if summary is None or not summary.opened:
         return None
-    book, drafted, unit_names = (
-        find_rulebook(read, cycle),
-        find_pledge(read, cycle),
-        get_name_lookup(read),
-    )
-    # A cycle may be opened before its year starts.
-    first_day = date(summary.year, read_cluster_terminology(read, cycle).first_month, 1)
-    day = max(parse_instant(summary.opened).astimezone(LOCAL).date(), first_day)
-    units = list_cluster_members(read, summary.authority, summary.cluster, day)
+    book = find_rulebook(read, cycle)
+    drafted = find_pledge(read, cycle)
+    units = list_year_members(read, cycle, snapshot_day(read))
     try:
         return rules_of(
             kind,
@@ -44,13 +34,16 @@ def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:
             regulation=cycle_regulation(read, summary.cycle),
             pledge=_pledge_as_event(drafted) if drafted else None,
             revised={},
-            units=tuple(
-                Named(code=code, name=unit_names.short_name(code), full=unit_names.full_name(code))
-                for code in units
-            ),
+            units=tuple(named_unit(read, code) for code in units),
         )
     except RulesMissingError:
         return None
+
+
+def named_unit(read: ReadSnapshot, code: str) -> Named:
+    """Return a unit as a form lists it."""
+    names = get_name_lookup(read)
+    return Named(code=code, name=names.short_name(code), full=names.full_name(code))
 
 
 def _pledge_as_event(drafted: Pledge) -> p.PledgeDraftedV3 | None:

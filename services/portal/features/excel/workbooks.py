@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.field_names import with_fields
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, to_form_input
-from services.portal.features.excel.excel_rules import form_rules
+from services.portal.features.excel.excel_rules import form_rules, named_unit
 from thidua.contracts import event_of
 from thidua.excel.forms import FORMS
 
@@ -48,8 +48,8 @@ def workbook_rules_for_unit(read: ReadSnapshot, task: Task, code: str) -> Rules 
     rules = form_rules(read, form.kind, task.offer.subject) if form else None
     if rules is None or form is None or all(item.key != "unit" for item in form.columns):
         return rules
-    own = tuple(item for item in rules.units if item.code == code)
-    return with_fields(rules, {"units": own})
+    # The judge offered the task, so the unit is a member, even if no entry has arrived since its first day.
+    return with_fields(rules, {"units": (named_unit(read, code),)})
 
 
 def match_to_tasks(report: Report, tasks: Iterable[Task]) -> list[WorkbookEvent]:

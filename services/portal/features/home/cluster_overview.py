@@ -25,7 +25,7 @@ from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 from thidua.contracts.units import DeadlineExtended
 from thidua.deciding.duties import YEARS
-from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.registry import Frame, cycle_date_range, regulation_in_force
 from thidua.words._years import SCHOOL
 
 if TYPE_CHECKING:
@@ -193,7 +193,7 @@ def _default_year(registry: Registry, known: Sequence[Cycle], today: date) -> in
         cycle.opened
         and not cycle.closed
         and cycle.year == today.year - 1
-        and today.month < registry.organised(cycle.cluster, today.year).first_month
+        and today <= cycle_date_range(registry, Frame(cycle.cycle))[1]
         for cycle in known
     )
     return today.year - is_running
@@ -220,14 +220,14 @@ def _cluster_rows(
         if cluster not in with_members:
             waiting = {"members": 1}
         elif not is_open and not is_closed and year >= today.year:
-            begins = date(year, registry.organised(cluster, year).first_month, 1)
+            begins, _ = cycle_date_range(registry, Frame(subject))
             if today >= begins - _OPENING_NOTICE:
                 waiting["open"] = 1
         others = {}
         if cluster in with_members:
             for other in (year - 1, year + 1):
                 is_opened = (cluster, other) in opened
-                begins = date(other, registry.organised(cluster, other).first_month, 1)
+                begins, _ = cycle_date_range(registry, Frame(next_year(subject, other)))
                 is_due = other < year or (
                     (cluster, year) in opened and today >= begins - _OPENING_NOTICE
                 )

@@ -22,7 +22,7 @@ from services.portal.features.scoring.protests import contestable_scores, point_
 from services.portal.features.year.step_tasks import task_for_step, with_due_steps_required
 from services.reporting.progress import OUTSTANDING, REMINDER_PERIOD
 from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.recording.records import (
     find_recorders_for_unit,
     read_paper_records,
@@ -41,6 +41,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Role
+from thidua.deciding._officers import ActingOfficers
 from thidua.deciding.duties import YEARS, subjects_of
 from thidua.deciding.registry import cycle_date_range
 
@@ -184,8 +185,8 @@ class CycleView:
     @cached_property
     def is_officer(self) -> bool:
         """Whether the user is an officer of the cluster in this year."""
-        frame = self.request.ledger.frame(self.cycle)
-        holders = {officer.unit for officer in (frame.chair, frame.deputy) if officer}
+        seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
+        holders = {seat.officer.unit for seat in seats if seat.is_held}
         return not self.is_authority and (
             any(task.event_name in _OFFICER_EVENTS for task in self.tasks)
             or (not self.is_running and self.request.code in holders)

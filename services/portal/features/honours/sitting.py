@@ -57,6 +57,7 @@ from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts._topics.honours import MAX_DECISIONS
 from thidua.deciding._key_offices import units_of_office
+from thidua.deciding.registry import name_on
 from thidua.law import in_force as law
 from thidua.text import display_number
 from thidua.words._years import SCHOOL, YEAR_KINDS
@@ -224,9 +225,13 @@ class Sitting:
         """The names of the offices for which the user may decide, her own first."""
         registry, name = self.registry, get_name_lookup(self.request.read).full_name
         if self.request.code != registry.authority:
-            return {self.request.code: registry.units[self.request.code].names[-1].name_vi}
+            return {
+                self.request.code: name_on(
+                    registry.units[self.request.code].names, self.today
+                ).name_vi
+            }
         units = {
-            code: unit.names[-1].name_vi
+            code: name_on(unit.names, self.today).name_vi
             for code, unit in registry.directly_registered_units.items()
         }
         keeper = units_of_office(registry, units, self.request.ledger.signing_kid)

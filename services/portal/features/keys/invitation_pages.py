@@ -218,7 +218,7 @@ def _invitable_sources(request: DeskRequest, cluster: str) -> list[str]:
     registry, day = request.ledger.registry(request.code), local_day(request.now)
     own_units = registry.directly_registered_units
     codes = registry.members(cluster, day) if cluster else own_units
-    units = matching_units((own_units[code] for code in codes if code in own_units), "")
+    units = matching_units((own_units[code] for code in codes if code in own_units), "", day)
     return [
         *(f"/units/{unit.code}" for unit in units if unit.exists(day)),
         *(f"/authorities/{code}" for code in registry.authorities if code != request.code),

@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import BulletList, Paragraph
 from services.portal.core.documents.body import assemble_document
+from services.portal.core.documents.dates import to_day
+from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signatures import authority_signature_blocks
 from services.portal.core.documents.subjects import YEAR
@@ -30,6 +32,7 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
     """Build the draft decision that recognises the year's chair and deputies."""
     officers = _officers_to_recognise(data)
     data = data.as_of_date(max(officer.on or "" for officer in officers))
+    data = as_of_typed_date(data)
     named = [
         (data.formatter.label("office", officer.office), data.unit_full_name(officer.unit))
         for officer in officers
@@ -52,9 +55,13 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
 
 
 def _officers_to_recognise(data: DocumentData) -> list[OfficerStep]:
-    officers = read_officers(data.read, data.cycle)
+    """Return those whom the authority has recognised, even if they left afterwards, and those whom it still can."""
+    today = read_officers(data.read, data.cycle)
+    days = [to_day(step.on) for step in today.history if step.on]
+    named = read_officers(data.read, data.cycle, max(days, default=None))
     return [
         officer
-        for officer in (officers.chair, *officers.deputies)
-        if officer and officer.status != "refused"
+        for office in ("chair", "deputy")
+        for officer in named.holders(office)
+        if officer.status == "recognised" or officer in today.holders(office)
     ]

@@ -11,12 +11,9 @@ from services.reporting.projections.conference.conferences import list_conferenc
 from services.reporting.projections.keys.invitations import find_invitations
 from services.units import queries as units
 from thidua.clock import local_day
+from thidua.deciding._officers import Seat
 from thidua.deciding.registry import (
-    acting_chair,
-    active_members,
     cycle_date_range,
-    members_since,
-    more_deputies,
     regulation_in_force,
 )
 
@@ -49,27 +46,19 @@ class HandOver:
         return f"{self.frame.authority}/{PATH}/{self.cycle}"
 
     @cached_property
+    def _seats(self) -> list[Seat]:
+        seats = self._request.ledger.seats(self.cycle, local_day(self._request.now))
+        return [seat for seat in seats if not seat.is_refused]
+
+    @property
     def officers(self) -> list[tuple[str, Officer]]:
         """The offices that are filled, each with its holder."""
-        frame = self.frame
-        version = self._request.ledger.ballots.version()
-        further = more_deputies(self.registry, frame, local_day(self._request.now), version)
-        seats = [("chair", frame.chair), ("deputy", frame.deputy)]
-        seats += [("deputy", holder) for holder in frame.further if holder.unit in further]
-        return [
-            (office, holder) for office, holder in seats if holder and holder.status != "refused"
-        ]
+        return [(seat.office, seat.officer) for seat in self._seats]
 
-    @cached_property
+    @property
     def departed(self) -> list[str]:
         """The officers' units that have since merged, ended or left the cluster."""
-        today = local_day(self._request.now)
-        version = self._request.ledger.ballots.version()
-        members = {
-            *active_members(self.registry, self.frame, today, version),
-            *members_since(self.registry, self.frame, today),
-        }
-        return [holder.unit for _, holder in self.officers if holder.unit not in members]
+        return [seat.officer.unit for seat in self._seats if seat.has_departed]
 
     @property
     def named_chair(self) -> str | None:
@@ -80,8 +69,7 @@ class HandOver:
         """The unit that leads the year: its chair or, if that has departed, whoever acts in its place."""
         if self.named_chair not in self.departed:
             return self.named_chair
-        today, version = local_day(self._request.now), self._request.ledger.ballots.version()
-        return acting_chair(self.registry, self.frame, self.before, today, version)
+        return self._request.ledger.officers(self.cycle, local_day(self._request.now)).chair
 
     @property
     def unrecognised(self) -> list[tuple[str, Officer]]:

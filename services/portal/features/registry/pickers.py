@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from fastapi import APIRouter, Response
@@ -17,6 +18,7 @@ from services.portal.features.registry.registry_tables import (
 )
 from services.reporting.name_order import sorted_by_name
 from thidua.clock import local_day
+from thidua.deciding.registry import name_on
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
@@ -66,8 +68,9 @@ class _AutocompleteRoutes(DeskPages):
         if kind == "cluster":
             clusters = sorted_by_name(registry.clusters).items()
             return _respond([Match(*pair) for pair in clusters if matches_search(search, *pair)])
-        units = matching_units(registry.units.values(), search)
-        return _respond([Match(unit.code, self._unit_name(unit)) for unit in units])
+        day = local_day(ledger.now(self.clock.now()))
+        units = matching_units(registry.units.values(), search, day)
+        return _respond([Match(unit.code, self._unit_name(unit, day)) for unit in units])
 
     def search_key_owners(self, search: SearchText = "") -> Response:
         """Return the authorities and existing units that match the search text, identified by their event source."""
@@ -84,13 +87,16 @@ class _AutocompleteRoutes(DeskPages):
             for unit in ledger.registry(code).directly_registered_units.values()
             if unit.ended is None or day < unit.ended
         )
-        units = matching_units(existing, search)
+        units = matching_units(existing, search, day)
         return _respond(
-            [*authorities, *(Match(f"/units/{unit.code}", self._unit_name(unit)) for unit in units)]
+            [
+                *authorities,
+                *(Match(f"/units/{unit.code}", self._unit_name(unit, day)) for unit in units),
+            ]
         )
 
-    def _unit_name(self, unit: Unit) -> str:
-        name = unit.names[-1]
+    def _unit_name(self, unit: Unit, day: date) -> str:
+        name = name_on(unit.names, day)
         return (self.language == "en" and name.name_en) or name.name_vi
 
 

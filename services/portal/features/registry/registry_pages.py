@@ -21,6 +21,7 @@ from services.portal.features.registry.registry_tables import (
 )
 from thidua.clock import local_day
 from thidua.deciding._key_offices import units_of_office
+from thidua.deciding.registry import name_on
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
@@ -74,7 +75,7 @@ class _RegistryPages(DeskPages):
                 rows = paginate(cluster_members([registry], today, search), page, _PAGE_SIZE)
             elif section != "quy-dinh":
                 units = registry.directly_registered_units if section == "khoa" else registry.units
-                rows = paginate(matching_units(units.values(), search), page, _PAGE_SIZE)
+                rows = paginate(matching_units(units.values(), search, today), page, _PAGE_SIZE)
                 rows = replace(rows, items=unit_rows(registry, rows.items, today))
             tasks = [
                 (task, task_title(task, request.display_names(task)))
@@ -88,6 +89,7 @@ class _RegistryPages(DeskPages):
                 code=code,
                 now=request.now,
                 today=today,
+                name_on=name_on,
                 registry=registry,
                 office_units=units_of_office(registry, registry.units)
                 if section == "don-vi"

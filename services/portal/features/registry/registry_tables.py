@@ -9,13 +9,14 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 from fastapi import Query
 
 from services.reporting.name_order import name_key
+from thidua.deciding.registry import last_day_as_member, name_on
 from thidua.text import search_form
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
     from datetime import date
 
-    from thidua.deciding.registry import Key, Registry, Unit
+    from thidua.deciding.registry import Key, Membership, Registry, Unit
 
 SearchText = Annotated[str, Query(alias="tim", max_length=100)]
 _folded: Final = lru_cache(maxsize=8192)(search_form)
@@ -43,7 +44,16 @@ def matches_search(search: str, *texts: str) -> bool:
 
 
 def _unit_matches(search: str, unit: Unit) -> bool:
-    return matches_search(search, unit.code, unit.names[-1].name_vi, unit.names[-1].short_vi)
+    return any(
+        matches_search(search, unit.code, name.name_vi, name.short_vi) for name in unit.names
+    )
+
+
+def _unended_memberships(registry: Registry, day: date) -> Iterator[Membership]:
+    for membership in registry.memberships:
+        last_day = last_day_as_member(membership.last_day, registry.units[membership.unit].ended)
+        if last_day is None or day <= last_day:
+            yield membership
 
 
 def cluster_members(registries: Iterable[Registry], day: date, search: str) -> list[ClusterMembers]:
@@ -55,33 +65,32 @@ def cluster_members(registries: Iterable[Registry], day: date, search: str) -> l
     found = []
     for registry in registries:
         members: dict[str, list[str]] = defaultdict(list)
-        for membership in registry.memberships:
-            if membership.last_day is None or day <= membership.last_day:
-                members[membership.cluster].append(membership.unit)
+        for membership in _unended_memberships(registry, day):
+            members[membership.cluster].append(membership.unit)
         for cluster, name in registry.clusters.items():
             units = [registry.units[code] for code in dict.fromkeys(members[cluster])]
             if search and not matches_search(search, cluster, name):
                 units = [unit for unit in units if _unit_matches(search, unit)]
                 if not units:
                     continue
-            codes = [unit.code for unit in units if unit.ended is None or day < unit.ended]
+            codes = [unit.code for unit in units]
             found.append((name_key(name), ClusterMembers(f"{registry.authority}/{cluster}", codes)))
     return [row for _, row in sorted(found)]
 
 
-def matching_units(units: Iterable[Unit], search: str) -> list[Unit]:
+def matching_units(units: Iterable[Unit], search: str, day: date) -> list[Unit]:
     """Return the units that match a search text. Units that no longer exist are listed last."""
     return sorted(
         (unit for unit in units if not search or _unit_matches(search, unit)),
-        key=lambda unit: (unit.ended is not None, name_key(unit.names[-1].short_vi)),
+        key=lambda unit: (unit.ended is not None, name_key(name_on(unit.names, day).short_vi)),
     )
 
 
 def unit_rows(registry: Registry, units: Iterable[Unit], day: date) -> list[UnitRow]:
     """Return a table row for each given unit, with its clusters and signing keys."""
     rows = {unit.code: UnitRow(unit, [], []) for unit in units}
-    for membership in registry.memberships:
-        if membership.unit in rows and (membership.last_day is None or day <= membership.last_day):
+    for membership in _unended_memberships(registry, day):
+        if membership.unit in rows:
             rows[membership.unit].clusters.append(membership.cluster)
     by_source = {f"/units/{code}": row for code, row in rows.items()}
     for key in registry.keys.values():

@@ -19,8 +19,10 @@ from services.portal.features.registry.pickers import autocomplete_routes
 from services.portal.features.registry.registry_pages import registry_pages
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.title_holders import current_title_holders
+from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.officers import officers_by_year
 from services.reporting.projections.registry.imported_awards import list_imported_awards
+from services.reporting.projections.registry.members import list_cluster_members
 from services.reporting.projections.registry.unit_queries import (
     Unit,
     all_clusters,
@@ -30,7 +32,6 @@ from services.reporting.projections.registry.unit_queries import (
     unit_codes,
     unit_summaries,
 )
-from services.reporting.projections.registry.units import clusters, memberships
 from services.reporting.projections.registry.units import units as unit_table
 from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
@@ -103,6 +104,8 @@ def _pages(site: Site, language: str) -> APIRouter:
                 read,
                 source=f"/v1/units/{code}",
                 unit=record,
+                today=snapshot_day(read).isoformat(),
+                clusters=_present_clusters(read, record),
                 years=_unit_results_by_year(read, record, imported),
                 imported=imported,
             )
@@ -111,7 +114,9 @@ def _pages(site: Site, language: str) -> APIRouter:
     def cluster_page(authority: given.Code, cluster: given.Code) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
             key = {"authority": authority, "cluster": cluster}
-            record = require_found(read.first(clusters, **key), f"{authority}/{cluster}")
+            record = require_found(
+                next(iter(all_clusters(read, **key)), None), f"{authority}/{cluster}"
+            )
             cycles = all_cycles(read, **key)
             return site.renderer.render_page(
                 "cluster.html",
@@ -120,13 +125,22 @@ def _pages(site: Site, language: str) -> APIRouter:
                 read,
                 cluster=f"{authority}/{cluster}",
                 source=f"/v1/clusters/{authority}/{cluster}/officers",
-                about={**record, "memberships": read.rows(memberships, **key)},
+                about=record,
                 officers=officers_by_year(read, authority, cluster),
                 cycles=cycles,
                 held=current_title_holders(read, cycles),
             )
 
     return routes
+
+
+def _present_clusters(read: ReadSnapshot, unit: Unit) -> list[str]:
+    joined = dict.fromkeys((one.authority, one.cluster) for one in unit.memberships)
+    return [
+        f"{authority}/{cluster}"
+        for authority, cluster in joined
+        if unit.unit in list_cluster_members(read, authority, cluster, snapshot_day(read))
+    ]
 
 
 class _UnitYear(NamedTuple):

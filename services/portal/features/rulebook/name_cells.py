@@ -8,6 +8,7 @@ from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact
 from services.reporting.projections.log.corrections import item_events, recorded_item_key
 from thidua.contracts import units as u
+from thidua.deciding.registry import name_on
 
 if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
@@ -22,9 +23,8 @@ class NameCells:
     """A unit's full name, which the papers print, and its short name, which the screens show and which follows it."""
 
     def __init__(self, year: YearEditor, unit: str) -> None:
-        first, *later = year.registry.units[unit].names
-        day = min(year.today, year.formatter.terms.last_day(year.frame.year))
-        name = next((one for one in reversed(later) if one.valid_from <= day), first)
+        names = year.registry.units[unit].names
+        name = name_on(names, min(year.today, year.date_range[1]))
         lock = year.lock_reason(AUTHORITY)
         if not lock and unit not in year.registry.directly_registered_units:
             lock = year.t(
@@ -45,7 +45,7 @@ class NameCells:
             is_required=True,
         )
         self.cells = full, short
-        self._kind = u.UnitRegisteredV2 if name is first else u.UnitRenamedV2
+        self._kind = u.UnitRegisteredV2 if name is names[0] else u.UnitRenamedV2
         self._others: dict[str, Any] = {"unit": unit, "valid_from": name.valid_from}
         if full.is_changed or short.is_changed:
             self._others |= self._recorded_fields(year)

@@ -38,13 +38,8 @@ from services.reporting.projections.scoring.score_queries import (
 )
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.year.board import reached_milestones, read_progress_board
-from services.reporting.projections.year.cycles import (
-    Cycle,
-    Milestone,
-    all_cycles,
-    find_cycle,
-    list_milestones,
-)
+from services.reporting.projections.year.cycles import Cycle, all_cycles, find_cycle
+from services.reporting.projections.year.milestones import Milestone, list_milestones
 from services.reporting.snapshot import ReadSnapshot
 from services.reporting.stages import cycle_stages
 from services.reporting.unused_steps import is_unsent_report, unused_steps

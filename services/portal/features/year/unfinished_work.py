@@ -10,7 +10,7 @@ from services.portal.features.year.step_tasks import STEP_EVENTS, task_for_step
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.year.board import read_progress_board
-from services.reporting.projections.year.cycles import list_milestones
+from services.reporting.projections.year.milestones import list_milestones
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import CycleClosed
 

@@ -17,10 +17,11 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.registry.organisations import find_cluster_organisation
+from services.reporting.projections.log.entries import snapshot_day
+from services.reporting.projections.registry.members import read_registry
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
-from thidua.contracts.organisation import UNSAID
+from thidua.deciding._officers import named_seats
 from thidua.deciding.evolve import with_officer
 from thidua.deciding.registry import Frame, Officer
 
@@ -210,7 +211,9 @@ class Officers:
     The chair and deputies of one year, with the history of their appointment.
 
     ``chair`` and ``deputy`` are ``None`` while the office is vacant. ``deputy`` is the most recently
-    appointed deputy, and ``deputies`` lists all of them in order of appointment.
+    appointed deputy, and ``deputies`` lists all of them in order of appointment. A unit that left or
+    merged before the year ended is only in ``history``. One that the authority refused to recognise has the
+    status ``refused``.
     """
 
     cycle: str
@@ -220,24 +223,26 @@ class Officers:
     history: list[OfficerStep]
     deputies: list[OfficerStep]
 
+    def holders(self, office: str) -> list[OfficerStep]:
+        """Return those who hold *office*, in order of appointment."""
+        named = filter(None, (self.chair, *self.deputies))
+        return [step for step in named if step.office == office and step.status != "refused"]
 
-def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
-    """Return the chair and deputies of a cycle."""
-    authority, cluster, year = cycle.split("/")
-    organised = find_cluster_organisation(read, cluster, int(year), authority) or UNSAID
-    history = [
-        _with_display_status(step, organised.leadership)
-        for step in _read_officer_status_changes(read, cycle)
-    ]
-    chair, deputy = (
-        next((s for s in reversed(history) if s.office == office), None)
-        for office in ("chair", "deputy")
-    )
+
+def read_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> Officers:
+    """Return the chair and deputies that were named for a cycle, without those that had departed by *day* or the last log entry."""
     frame = read_officers_as_cycle_state(read, cycle)
-    further = [officer.unit for officer in frame.further if officer.status != "refused"]
-    units = [*further[len(further) - organised.deputies + 1 :], deputy.unit] if deputy else []
-    newest = {step.unit: step for step in history if step.office == "deputy"}
-    return Officers(cycle, int(year), chair, deputy, history, [newest[unit] for unit in units])
+    registry = read_registry(read, cycle)
+    leadership = registry.organised(frame.cluster, frame.year).leadership
+    history = [
+        _with_display_status(step, leadership) for step in _read_officer_status_changes(read, cycle)
+    ]
+    newest = {(step.office, step.unit): step for step in history}
+    seats = named_seats(registry, frame, day or snapshot_day(read))
+    named = [newest[seat.office, seat.officer.unit] for seat in seats if not seat.has_departed]
+    latest = {step.office: step for step in named}
+    deputies = [step for step in named if step.office == "deputy"]
+    return Officers(cycle, frame.year, latest.get("chair"), latest.get("deputy"), history, deputies)
 
 
 def read_officers_as_cycle_state(

@@ -64,6 +64,14 @@ def find_cluster_organisation(
     return _parse_cluster_settings(in_effect[-1]) if in_effect else None
 
 
+def cluster_organisations(
+    read: ReadSnapshot, authority: str, cluster: str
+) -> dict[tuple[str, int], Organisation]:
+    """Return a cluster's organisations by its code and their first year, as a registry keeps them."""
+    history = read.memoise(_cluster_settings_histories).get((authority, cluster), ())
+    return {(cluster, year): _parse_cluster_settings(body) for year, body in history}
+
+
 def find_first_organisation(
     read: ReadSnapshot, cluster: str, authority: str
 ) -> Organisation | None:

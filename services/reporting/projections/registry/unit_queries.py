@@ -11,7 +11,9 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.name_order import name_key
+from services.reporting.projected_entry import format_log_time
 from services.reporting.projections.log.corrections import replacements_at_positions
+from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.registry.unit_kinds import kinds_of_units
 from services.reporting.projections.registry.units import (
     authorities,
@@ -23,6 +25,7 @@ from services.reporting.projections.registry.units import (
     units,
 )
 from thidua.contracts._subject import parse_subject
+from thidua.deciding.registry import Name, last_day_as_member, name_on
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -33,6 +36,7 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 _MAX_PARTIAL_LOADS: Final = 3
+_NAME_COLUMNS: Final = ("unit", "valid_from", "name_vi", "short_vi", "name_en")
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +64,7 @@ class UnitChange:
 
 @dataclass(frozen=True, slots=True)
 class Membership:
-    """A unit's membership of a cluster. ``last_day`` is ``None`` while the membership is open-ended."""
+    """A unit's membership of a cluster. ``last_day`` is ``None`` until the unit leaves, merges or is dissolved."""
 
     authority: str
     cluster: str
@@ -68,11 +72,6 @@ class Membership:
     valid_from: str
     last_day: str | None
     position: int
-
-    def is_active_on(self, day: date) -> bool:
-        """Return whether the membership is in effect on *day*."""
-        iso_day = day.isoformat()
-        return self.valid_from <= iso_day and (self.last_day is None or iso_day <= self.last_day)
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +103,7 @@ class UnitNameLookup:
 
     def __init__(self, read: ReadSnapshot) -> None:
         self._read = read
-        self._units: dict[str, list[Row]] = {}
+        self._units: dict[str, list[Name]] = {}
         self._loads = 0
         self._places: dict[tuple[str, str], dict[str, int]] = {}
 
@@ -124,24 +123,31 @@ class UnitNameLookup:
         missing = [code for code in codes if code not in self._units]
         self._units |= {code: [] for code in missing}
         for row in self._read.preload(unit_names, "unit", missing):
-            self._units[row["unit"]].append(row)
+            self._add(*(row[column] for column in _NAME_COLUMNS))
 
-    def _load_all(self) -> None:
-        columns = ("unit", "valid_from", "name_vi", "short_vi", "name_en")
+    def load_all(self) -> list[str]:
+        """Load the names of all units with one query, and return their codes."""
         self._units = {}
-        for row in sorted(self._read.values(unit_names, *columns), key=itemgetter(1)):
-            self._units.setdefault(row[0], []).append(dict(zip(columns, row, strict=True)))
+        for row in sorted(self._read.values(unit_names, *_NAME_COLUMNS), key=itemgetter(1)):
+            self._add(*row)
+        return list(self._units)
+
+    def _add(
+        self, unit: str, valid_from: str, name_vi: str, short_vi: str, name_en: str | None
+    ) -> None:
+        name = Name(name_vi, short_vi, name_en, date.fromisoformat(valid_from))
+        self._units.setdefault(unit, []).append(name)
 
     def _load_names_of_related_units(self, code: str) -> None:
         self._loads += 1
         if self._loads > _MAX_PARTIAL_LOADS:
-            self._load_all()
+            self.load_all()
             return
         joined = {row["cluster"] for row in self._read.rows(memberships, unit=code)}
         peers = self._read.preload(memberships, "cluster", joined)
         self.load({code, *(row["unit"] for row in peers)})
 
-    def _name_row_for_date(self, code: str, day: date | None) -> Row | None:
+    def _find_name(self, code: str, day: date | None) -> Name | None:
         if "/" in code:
             return None
         if code not in self._units and self._loads <= _MAX_PARTIAL_LOADS:
@@ -153,27 +159,27 @@ class UnitNameLookup:
         names = self._units.get(code)
         if not names:
             return None
-        if day is None:
-            return names[-1]
-        in_effect = [name for name in names if name["valid_from"] <= day.isoformat()]
-        return in_effect[-1] if in_effect else names[0]
+        # Few units were ever renamed, so most pages need no query for the date.
+        if len(names) == 1:
+            return names[0]
+        return name_on(names, day or snapshot_day(self._read))
 
     def full_name(self, code: str, day: date | None = None, *, english: bool = False) -> str:
-        """Return the full name on *day*, or the latest name if *day* is omitted."""
-        name_row = self._name_row_for_date(code, day)
-        if name_row is None:
+        """Return the full name on *day*, by default the day of the last log entry."""
+        name = self._find_name(code, day)
+        if name is None:
             return self.authority_or_cluster_name(code, english=english)
-        return str((english and name_row["name_en"]) or name_row["name_vi"])
+        return (english and name.name_en) or name.name_vi
 
     def short_name(self, code: str, day: date | None = None) -> str:
-        """Return the short Vietnamese name on *day*, or the latest name if *day* is omitted."""
-        name_row = self._name_row_for_date(code, day)
-        return (
-            self.authority_or_cluster_name(code) if name_row is None else str(name_row["short_vi"])
-        )
+        """Return the short Vietnamese name on *day*, by default the day of the last log entry."""
+        name = self._find_name(code, day)
+        if name is None:
+            return self.authority_or_cluster_name(code)
+        return name.short_vi
 
     def sort_by_name(self, codes: Iterable[str]) -> list[str]:
-        """Return the codes of units or clusters, sorted by their latest short names."""
+        """Return the codes of units or clusters, sorted by their present short names."""
         codes = list(codes)
         self.load(codes)
         return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
@@ -235,17 +241,16 @@ def find_unit(read: ReadSnapshot, code: str) -> Unit | None:
 
 
 def all_units(read: ReadSnapshot) -> list[Unit]:
-    """Return every unit ever registered, sorted by its latest short name."""
-    return sorted(
-        _read_units(read), key=lambda unit: name_key(unit.names[-1].short_vi if unit.names else "")
-    )
+    """Return every unit ever registered, sorted by its present short name."""
+    names = get_name_lookup(read)
+    names.load_all()
+    return sorted(_read_units(read), key=lambda unit: name_key(names.short_name(unit.unit)))
 
 
 def unit_codes(read: ReadSnapshot) -> list[str]:
-    """Return the code of every unit ever registered, sorted by its latest short name."""
-    history = sorted(read.values(unit_names, "valid_from", "position", "unit", "short_vi"))
-    latest = {code: name for _, _, code, name in history}
-    return sorted(latest, key=lambda code: name_key(latest[code]))
+    """Return the code of every unit ever registered, sorted by its present short name."""
+    names = get_name_lookup(read)
+    return names.sort_by_name(names.load_all())
 
 
 def unit_summaries(read: ReadSnapshot, codes: Iterable[str]) -> list[Row]:
@@ -285,7 +290,7 @@ def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
                 UnitChange(c["change"], c["on"], c["basis"], c["others"], c["position"])
                 for c in changes[row["unit"]]
             ],
-            memberships=[_build_membership(membership) for membership in joined[row["unit"]]],
+            memberships=[_build_membership(one, row["ended"]) for one in joined[row["unit"]]],
             delegates=[dict(delegate) for delegate in appointed[row["unit"]]],
             kind_vi=kinds.get(row["unit"]),
         )
@@ -293,31 +298,34 @@ def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
     ]
 
 
-def list_cluster_members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list[str]:
-    """Return the sorted codes of the units that exist and belong to the cluster on *day*."""
-    joined = [
-        row for row in read.rows(memberships, cluster=cluster) if row["authority"] == authority
+def all_clusters(read: ReadSnapshot, **equals: str) -> list[dict[str, Any]]:
+    """Return every cluster, or those with the given column values, with its names and memberships, sorted by name."""
+    rows = read.rows(memberships, **equals)
+    ended = dict(read.values(units, "unit", "ended", unit={row["unit"] for row in rows}))
+    joined = defaultdict(list)
+    for row in rows:
+        joined[row["authority"], row["cluster"]].append(
+            _build_membership(row, ended.get(row["unit"]))
+        )
+    return [
+        {**row, "memberships": joined[row["authority"], row["cluster"]]}
+        for row in sorted(read.rows(clusters, **equals), key=lambda row: name_key(row["name_vi"]))
     ]
-    of_members = read.preload(units, "unit", (row["unit"] for row in joined))
-    ended = {row["unit"]: row["ended"] for row in of_members}
-    return sorted(
-        m.unit
-        for m in map(_build_membership, joined)
-        if m.is_active_on(day) and (ended.get(m.unit) is None or day.isoformat() < ended[m.unit])
+
+
+def _build_membership(row: Row, unit_ended: str | None) -> Membership:
+    last_day = last_day_as_member(_parse_day(row["last_day"]), _parse_day(unit_ended))
+    return Membership(
+        row["authority"],
+        row["cluster"],
+        row["unit"],
+        row["valid_from"],
+        format_log_time(last_day),
+        row["position"],
     )
 
 
-def all_clusters(read: ReadSnapshot) -> list[dict[str, Any]]:
-    """Return every cluster with its names and memberships, sorted by name."""
-    joined = defaultdict(list)
-    for row in read.rows(memberships):
-        joined[row["authority"], row["cluster"]].append(_build_membership(row))
-    return [
-        {**row, "memberships": joined[row["authority"], row["cluster"]]}
-        for row in sorted(read.rows(clusters), key=lambda row: name_key(row["name_vi"]))
-    ]
-
-
-def _build_membership(row: Row) -> Membership:
-    columns = ("authority", "cluster", "unit", "valid_from", "last_day", "position")
-    return Membership(*(row[c] for c in columns))
+def _parse_day(text: str | None) -> date | None:
+    if text is None:
+        return None
+    return date.fromisoformat(text)

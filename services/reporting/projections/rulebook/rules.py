@@ -20,6 +20,7 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.rulebook.cluster_rules import extensions, group_regulations
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
@@ -236,18 +237,14 @@ def find_general_regulation(
 
 
 def cycle_regulation(
-    read: ReadSnapshot, cycle: str, *, extended: bool = True
+    read: ReadSnapshot, cycle: str, day: date | None = None
 ) -> u.RegulationIssuedV4 | None:
     """
-    Return the regulation that applies to *cycle*, with any deadline extensions unless *extended* is false.
+    Return the regulation that applies to *cycle*, with the extensions that had been granted by *day*, or else with all.
 
     A regulation issued for the cluster's group takes precedence over the authority's general one.
     """
-    days = {
-        row["deadline"]: date.fromisoformat(row["last_day"])
-        for row in read.rows(extensions, cycle=cycle)
-    }
-    frame = Frame(cycle, extensions=days if extended else {})
+    frame = Frame(cycle, extensions=_extended_deadlines(read, cycle, day))
     general = find_general_regulation(read, frame.authority, frame.year)
     groups = {
         (frame.year, row["cluster_group"]): _parse_regulation(row["body"])
@@ -257,6 +254,17 @@ def cycle_regulation(
     return regulation_in_force(
         Registry(frame.authority, regulations=by_year, group_regulations=groups), frame
     )
+
+
+def _extended_deadlines(read: ReadSnapshot, cycle: str, day: date | None) -> dict[str, date]:
+    granted = read.rows(extensions, cycle=cycle)
+    if granted and day is not None:
+        # The table has only the latest extension of each deadline, and not its date.
+        entries = read.rows(
+            timeline, subject=cycle, type=u.DeadlineExtended.TYPE, outcome="recorded"
+        )
+        granted = [row["facts"] for row in entries if local_day(parse_instant(row["rx"])) <= day]
+    return {one["deadline"]: date.fromisoformat(one["last_day"]) for one in granted}
 
 
 def days_late(read: ReadSnapshot, cycle: str, name: DeadlineName, rx: str | None) -> int:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from services.reporting.projections.evidence.file_signatures import read_signature_states
 from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.recording.records import find_recorders_for_unit
-from services.reporting.projections.registry.joining import read_joining_days
+from services.reporting.projections.registry.members import read_joining_days
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.scoring.score_changes import (
     format_optional_points,

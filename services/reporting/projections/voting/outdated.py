@@ -23,7 +23,7 @@ from services.reporting.projections.awards.awards import (
 )
 from services.reporting.projections.nominations import eligibilities
 from services.reporting.projections.pledge.pledges import pledges
-from services.reporting.projections.registry.unit_queries import list_cluster_members
+from services.reporting.projections.registry.members import list_year_members
 from services.reporting.projections.rulebook.cluster_rules import group_regulations
 from services.reporting.projections.rulebook.rules import cycle_regulation, quotas, regulations
 from services.reporting.projections.scoring.ranking import rankings, standings
@@ -297,9 +297,7 @@ def _pledge_without_answers(read: ReadSnapshot, cycle: str) -> Iterator[Outdated
     pledge = read.first(pledges, cycle=cycle) if withdrawn else None
     if pledge is None or pledge["concluded_at"] is None:
         return
-    authority, cluster, _ = cycle.split("/")
-    day = local_day(parse_instant(pledge["concluded"]))
-    members = list_cluster_members(read, authority, cluster, day)
+    members = list_year_members(read, cycle, local_day(parse_instant(pledge["concluded"])))
     positions = [
         row["withdrawn_at"]
         for row in withdrawn

@@ -13,12 +13,13 @@ from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.pledge.pledge_queries import is_result_for
 from services.reporting.projections.pledge.pledges import drafts
 from services.reporting.projections.pledge.pledges import results as target_results
-from services.reporting.projections.registry.joining import read_joining_days
-from services.reporting.projections.registry.organisations import find_cluster_organisation
-from services.reporting.projections.registry.unit_queries import (
-    get_name_lookup,
-    list_cluster_members,
+from services.reporting.projections.registry.members import (
+    list_year_members,
+    read_joining_days,
+    read_leaving_days,
 )
+from services.reporting.projections.registry.organisations import find_cluster_organisation
+from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import memberships, unit_names, units
 from services.reporting.projections.reports.period_reports import period_reports
 from services.reporting.projections.rulebook.cluster_rules import extensions
@@ -128,14 +129,7 @@ def _load_cycle_records(
     year, rules = int(digits), cycle_regulation(read, cycle)
     organised = find_cluster_organisation(read, cluster, year, authority) or UNSAID
     done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
-    day = min(max(today, date(year, organised.first_month, 1)), organised.terms.last_day(year))
-    members = set(list_cluster_members(read, authority, cluster, day))
-    codes = members | {unit for unit, _ in done}
-    joining = {
-        row["unit"]
-        for row in read.rows(memberships, cluster=cluster)
-        if row["valid_from"] > day.isoformat()
-    }
+    codes = {*list_year_members(read, cycle, today), *(unit for unit, _ in done)}
     reached = reached_milestones(read, cycle)
     is_closed = any(row["closed"] for row in read.rows(cycle_rows, cycle=cycle))
     joined = read_joining_days(read, cycle)
@@ -165,7 +159,7 @@ def _load_cycle_records(
             for row in read.rows(extensions, cycle=cycle)
             if _is_extended(read, cycle, row)
         ],
-        former=codes - members - joining,
+        former=read_leaving_days(read, cycle, today, codes),
         required=[
             step
             for step in ("registration", "pledge")
@@ -194,6 +188,6 @@ def _uncorrected_shortcomings(read: ReadSnapshot, cycle: str) -> list[tuple[str,
 
 def _is_extended(read: ReadSnapshot, cycle: str, extension: Row) -> bool:
     """Return whether an extension is later than its deadline. One that names the deadline's own day cancels it."""
-    rules = cycle_regulation(read, cycle, extended=False)
+    rules = cycle_regulation(read, cycle, date.min)
     deadline = rules and getattr(rules.deadlines, extension["deadline"])
     return bool(deadline and deadline.last_day.isoformat() < extension["last_day"])

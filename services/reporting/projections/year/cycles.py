@@ -450,18 +450,6 @@ class Cycle:
     closed_reason: str | None
 
 
-@dataclass(frozen=True, slots=True)
-class Milestone:
-    """A milestone that the cluster has reached, with its first and last occurrence and the number of occurrences."""
-
-    milestone: str
-    first: str
-    last: str
-    times: int
-    first_at: int
-    last_at: int
-
-
 def all_cycles(read: ReadSnapshot, **equals: str) -> list[Cycle]:
     """Return all cycles, or those with the given column values, newest first."""
     results = [_build_cycle(row) for row in read.rows(cycles, **equals)]
@@ -487,23 +475,6 @@ def conclusion_time(read: ReadSnapshot, cycle: str) -> str | None:
     times: list[str] = [one["rx"] for one in answers if one["unit"] in (row["members"] or ())]
     times.append(row["concluded"])
     return max(times)
-
-
-def list_milestones(read: ReadSnapshot, cycle: str) -> list[Milestone]:
-    """Return the milestones that a cycle has reached, in the usual order of a year."""
-    by_name = {row["milestone"]: row for row in read.rows(milestones, cycle=cycle)}
-    pledge = by_name.get(MILESTONES[p.PledgeConcluded])
-    if pledge and (concluded := conclusion_time(read, cycle)):
-        dates = {"last": concluded}
-        if pledge["times"] == 1:
-            dates["first"] = concluded
-        by_name[pledge["milestone"]] = {**pledge, **dates}
-    columns = ("milestone", "first", "last", "times", "first_at", "last_at")
-    return [
-        Milestone(*(by_name[name][column] for column in columns))
-        for name in MILESTONES.values()
-        if name in by_name
-    ]
 
 
 def _build_cycle(row: Any) -> Cycle:

@@ -1,0 +1,48 @@
+"""The units that a year's event concerns, for the feed and for mail."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.projections.officers.leadership import read_judge_version
+from services.reporting.projections.registry.members import read_registry
+from services.reporting.projections.scoring.ranking import standings
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.deciding.registry import Frame, active_members
+
+if TYPE_CHECKING:
+    from datetime import date
+
+    from services.reporting.snapshot import ReadSnapshot
+
+_RESULTS: Final = frozenset(
+    kind.word()
+    for kind in (
+        u.RankingConsolidatedV3,
+        u.RankingRechecked,
+        b.RankingApproved,
+        b.OutcomeDecided,
+        b.TieDecided,
+        b.TitleAgreed,
+        b.ResultRechecked,
+        b.CouncilVoted,
+    )
+)
+
+
+def list_active_members(read: ReadSnapshot, cycle: str, day: date) -> tuple[str, ...]:
+    """Return the units that can act in a year on *day*. Only these are summoned or asked for anything."""
+    return active_members(read_registry(read, cycle), Frame(cycle), day, read_judge_version(read))
+
+
+def list_audience(read: ReadSnapshot, cycle: str, event: str, day: date) -> list[str]:
+    """
+    Return the units that an event about a whole year concerns. *event* is its type's short name.
+
+    They are the members on *day*. A result also concerns the former members that the year has ranked.
+    """
+    units = set(list_active_members(read, cycle, day))
+    if event in _RESULTS:
+        units.update(row["unit"] for row in read.rows(standings, cycle=cycle))
+    return sorted(units)
