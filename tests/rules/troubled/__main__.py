@@ -1,6 +1,7 @@
 """Play many troubled years: ``python -m tests.rules.troubled --years 100``."""
 
 import argparse
+import gc
 import sys
 import time
 from collections import defaultdict
@@ -23,6 +24,8 @@ def main():
     for seed in range(options.first, options.first + options.years):
         started = time.process_time()
         year = play(seed)
+        # A site is a large cycle of references, which the tuned collector would keep for many years.
+        gc.collect()
         for mismatch in year.mismatches:
             failures[mismatch.outlet, mismatch.fact].setdefault(seed, mismatch)
         counts = f"{len(year.mismatches)} of {len(year.comparisons)} comparisons differ"

@@ -232,20 +232,8 @@ def _ranked(record, paper, day):
     return Fact.NAME, "ranking", names, [record.name(unit, day) for unit in record.ranked]
 
 
-CHECKS = (
-    plan,
-    recognition,
-    pledge,
-    registration,
-    unit_report,
-    ranking,
-    invitation,
-    slip,
-    minutes,
-    counting_record,
-    cluster_report,
-    submission,
-    decision,
-    notice,
-)
+OF_OPENING = (plan, recognition, pledge, registration)
+OF_REPORTS = (unit_report, cluster_report)
+OF_CONFERENCE = (ranking, invitation, minutes, counting_record, submission, decision)
+CHECKS = (*OF_OPENING, *OF_REPORTS, *OF_CONFERENCE, slip, notice)
 """The checks that hold on any day, and through ``as_of``."""

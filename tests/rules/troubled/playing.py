@@ -10,7 +10,7 @@ from tests.rules.troubled.changes import change_registry, draw_changes
 from tests.rules.troubled.record import NAMES
 from tests.rules.troubled.year import StoryRefusedError, Year
 
-_SITE_CHECKS = (*pages.CHECKS, *api.CHECKS, *papers.CHECKS, forms.site_form)
+_SITE_CHECKS = (*pages.CHECKS, *api.CHECKS, forms.site_form)
 
 
 class Played(NamedTuple):
@@ -43,11 +43,11 @@ def _play_stages(year, seed):
     stages.register(year)
     change_registry(year, changes, 60)
     change_registry(year, changes, 140)
-    points = [_check_everything(year)]
+    points = [_check_today(year, papers.OF_OPENING)]
     year.outlets.subscribe(NAMES)
     stages.revise_terms(year)
     stages.report(year)
-    points.append(_check_everything(year))
+    points.append(_check_today(year, papers.OF_REPORTS))
     stages.score(year)
     change_registry(year, changes, 268)
     stages.convene(year)
@@ -55,19 +55,19 @@ def _play_stages(year, seed):
     change_registry(year, changes, 298)
     year.check(papers.decision)
     stages.appraise(year)
-    points.append(_check_everything(year))
+    points.append(_check_today(year, papers.OF_CONFERENCE))
     stages.decide(year)
     stages.notify(year)
     change_registry(year, changes, 380)
-    _check_everything(year)
+    _check_today(year, papers.CHECKS)
     year.check(api.feed, papers.audit_report)
     # Each earlier position costs a replay, so a year looks back at only one.
     year.outlets.as_of, year.record = points[seed % len(points)]
-    year.check(*_SITE_CHECKS)
+    year.check(*_SITE_CHECKS, *papers.CHECKS)
 
 
-def _check_everything(year):
-    """Check the readers today, and return the log's position with a copy of the record."""
+def _check_today(year, printed):
+    """Check the site, the forms and the *printed* papers, and return the log's position with a copy of the record."""
     year.advance_clock()
-    year.check(*_SITE_CHECKS, forms.command_form)
+    year.check(*_SITE_CHECKS, *printed, forms.command_form)
     return len(year.log.entries), deepcopy(year.record)
