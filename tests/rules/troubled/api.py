@@ -29,7 +29,8 @@ def clusters_api(outlets, record):
 
 
 def officers_api(outlets, record):
-    deputies = sorted(one["unit"] for one in outlets.api("$api/officers")["deputies"])
+    named = outlets.api("$api/officers")["deputies"]
+    deputies = sorted(one["unit"] for one in named if one["status"] != "refused")
     yield Fact.OFFICERS, "deputies", deputies, sorted(set(record.officers()) - {record.chair})
 
 

@@ -31,7 +31,7 @@ def year_page(outlets, record):
     yield Fact.TERMS, "year", find(r"^Cụm các trường y, (.*)", page), record.year_name
     deadline = day_in(find(r"\| Báo cáo năm hạn (\S+)", page))
     yield Fact.TERMS, "deadline", deadline, record.report_deadline()
-    officers = units_in(record, find_all(r"Cụm (?:trưởng|phó): ([^.]*được công nhận)\.", page))
+    officers = units_in(record, find_all(r"Cụm (?:trưởng|phó): ([^.]*), được công nhận\.", page))
     yield Fact.OFFICERS, "officers", officers, sorted(record.officers())
     reports = column(page, "Báo cáo năm")
     yield Fact.REPORT, "dates", by_unit(record, reports, day_in), record.reported
@@ -59,7 +59,8 @@ def cluster_page(outlets, record):
         record.joined,
     )
     yield Fact.NAME, "members", names_in(" ".join(ends)), record.names(record.joined)
-    officers = units_in(record, find(rf"^{record.year_name.capitalize()}: (.*)", page))
+    named = find(rf"^{record.year_name.capitalize()}: (.*)", page).split(",")
+    officers = units_in(record, " ".join(one for one in named if "không được công nhận" not in one))
     yield Fact.OFFICERS, "officers", officers, sorted(record.officers())
 
 
