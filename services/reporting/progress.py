@@ -16,6 +16,7 @@ from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
 from thidua.deciding._joining import fell_due_before
+from thidua.deciding._pledge import target_applies
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -50,7 +51,7 @@ class Cell:
     ``late`` means done after the deadline, and ``missed`` means not done although the deadline has passed.
     ``not-needed`` applies to a step that the year has moved past without requiring it, such as the dossier of
     a unit that was not proposed for an award. ``due`` is true if an outstanding step should be done now.
-    ``empty`` marks a report without text, figures or files, which leaves the step outstanding. ``period`` is
+    ``empty`` marks a report without text, figures or files, which is submitted, and ``due`` while its content is awaited. ``period`` is
     the code of a cluster's own reporting period. ``before_joining`` marks a step that fell due before the unit
     joined, and so has no deadline for it. ``after_leaving`` marks one that had not fallen due when the unit
     left or merged.
@@ -73,6 +74,11 @@ class Cell:
     def is_exempt(self) -> bool:
         """Whether the unit never owed the step, because it was not a member when the step fell due."""
         return self.state == "not-needed" and (self.before_joining or self.after_leaving)
+
+    @property
+    def is_awaited(self) -> bool:
+        """Whether the unit still owes the step, or the content of its report."""
+        return self.state in OUTSTANDING or (self.empty and self.due)
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +103,7 @@ class PendingStep:
     An outstanding step, with its deadline (if any) and the units that have not completed it.
 
     An empty ``units`` list means that the cluster's chair must act. An overdue step is also ``due``.
+    ``empty`` means that the units have submitted the report, and owe only its content.
     """
 
     step: str
@@ -105,6 +112,7 @@ class PendingStep:
     overdue: bool
     due: bool = False
     period: str | None = None
+    empty: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,8 +173,8 @@ class CycleRecords:
     The database records about one cycle from which its progress is computed.
 
     ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
-    that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
-    without content. ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
+    that was reached to the time of its first occurrence.
+    ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
     ``former`` holds the last day of each unit that has left, and ``required`` the steps on which eligibility for a title depends.
     """
 
@@ -178,7 +186,6 @@ class CycleRecords:
     period_reports: Mapping[tuple[str, str], Row] = field(default_factory=dict)
     milestones: Mapping[str, str] = field(default_factory=dict)
     teams: Sequence[Row] = ()
-    empty_reports: Collection[int] = ()
     proposed: Collection[str] = ()
     suspended: Collection[str] = ()
     shortcomings: Sequence[tuple[str, str | None]] = ()
@@ -187,7 +194,7 @@ class CycleRecords:
     required: Collection[str] = ()
     is_closed: bool = False
     targets: Mapping[str, Sequence[str]] = field(default_factory=dict)
-    """The units to which each target of the pledge is limited, if any."""
+    """The units to which each target of the pledge in force is limited, if any."""
     results: Collection[tuple[str, str]] = ()
     """The unit and target of each reported result."""
     joined: Mapping[str, date] = field(default_factory=dict)
@@ -337,11 +344,12 @@ def _build_unit_step_cell(
     records: CycleRecords, unit: str, step: str, schedule: _StepSchedule
 ) -> Cell:
     row = records.steps.get((unit, step))
-    if row is not None and row["position"] not in records.empty_reports:
-        return _build_cell(step, row, schedule)
-    cell = _build_cell(step, None, schedule)
+    cell = _build_cell(step, row, schedule)
+    if row is not None and row.get("empty"):
+        is_replaceable = not records.is_settled and unit not in records.former
+        return replace(cell, empty=True, due=is_replaceable)
     if row is not None:
-        return replace(cell, position=row["position"], empty=True, due=True)
+        return cell
     if step == "dossier" and not records.proposed:
         # No dossier is late before the cluster has made its first proposal.
         return replace(cell, state="open", due=False)
@@ -359,6 +367,8 @@ def _since_joining(records: CycleRecords, unit: str, cell: Cell) -> Cell:
     if not fell_due_before(_deadline_on_day(cell.until), joined):
         return cell
     cell = replace(cell, until=None, before_joining=True)
+    if cell.empty:
+        cell = replace(cell, due=False)
     if cell.state == "late":
         return replace(cell, state="done")
     if cell.state not in OUTSTANDING:
@@ -422,7 +432,7 @@ def _group_units_by_step(cells: Iterable[tuple[str, PendingStep]]) -> Iterator[P
     """Merge pending steps that differ only in their unit into one step that lists all those units."""
     merged: dict[tuple[object, ...], PendingStep] = {}
     for unit, step in cells:
-        key = (step.step, step.period, step.until, step.overdue, step.due)
+        key = (step.step, step.period, step.until, step.overdue, step.due, step.empty)
         units = merged.setdefault(key, step).units
         if unit not in units:
             units.append(unit)
@@ -436,11 +446,13 @@ def _pending_unit_steps(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
     return _group_units_by_step(
         (
             unit,
-            PendingStep(cell.step, cell.until, [], cell.state == "missed", cell.due, cell.period),
+            PendingStep(
+                cell.step, cell.until, [], cell.state == "missed", cell.due, cell.period, cell.empty
+            ),
         )
         for column in columns
         for unit, cell in column
-        if cell.state in OUTSTANDING
+        if cell.is_awaited
     )
 
 
@@ -452,16 +464,13 @@ def _awaited_results(
     answer = records.steps.get((unit, "pledge"))
     if answer is None or not answer["said"]["signed"] or unit in records.former:
         return []
-    is_in_force = schedules["pledge-sent"].is_overdue or any(
-        name in reached for name in ("pledge-concluded", "pledge-sent", "pledge-continued")
-    )
     is_due = schedules["report"].is_due or (unit, "report") in records.steps
-    if not (is_in_force and is_due) or records.is_closed or "cluster-report" in reached:
+    if not is_due or records.is_closed or "cluster-report" in reached:
         return []
     return [
         target
         for target, units in records.targets.items()
-        if (not units or unit in units) and (unit, target) not in records.results
+        if target_applies(units, unit) and (unit, target) not in records.results
     ]
 
 

@@ -18,7 +18,14 @@ from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import RankingRechecked
 from thidua.deciding._joining import joining_days
 from thidua.deciding._opaque_state import OpaqueState, unwrap
-from thidua.deciding._points import Exemption, Score, computed_points, points_of, sum_for_unit
+from thidua.deciding._points import (
+    Exemption,
+    Reporting,
+    Score,
+    computed_points,
+    points_of,
+    sum_for_unit,
+)
 from thidua.deciding.offers import NOTHING, hypothetical_event
 from thidua.deciding.registry import Frame
 
@@ -140,9 +147,17 @@ def prescribed_points(
     cycle = fold.cycle(subject)
     if cycle.frame.rulebook is None:
         return None
-    registry = fold.view().registry(subject)
-    reporting = cycle.reporting(unit, registry, scoring_version(fold.view(), subject))
-    return computed_points(cycle.frame.rulebook.scoring, line, value, reporting)
+    return computed_points(
+        cycle.frame.rulebook.scoring, line, value, reporting(state, subject, unit)
+    )
+
+
+def reporting(state: State, subject: str, unit: str) -> Reporting:
+    """Return the days of a unit's reports, with the facts that turn them into points."""
+    view = unwrap(state).view()
+    return view.cycle(subject).reporting(
+        unit, view.registry(subject), scoring_version(view, subject)
+    )
 
 
 def exemptions(state: State, subject: str) -> list[Exemption]:

@@ -8,9 +8,10 @@ from decimal import Decimal
 import pytest
 
 from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.pledge.target_results import reported_values
 from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.rulebook.rules import cycle_regulation
-from services.reporting.projections.year.board import _given_results, read_progress_board
+from services.reporting.projections.year.board import read_progress_board
 from services.reporting.snapshot import read_snapshot
 from tests.ballots import year_2020 as decided
 from tests.pledges import remedy_events as pledge_remedies
@@ -143,7 +144,7 @@ def test_a_figure_is_no_result_for_a_target_that_was_redrafted_as_pass_fail(engi
 
     with read_snapshot(engine) as read:
         [shown] = find_pledge(read, CYCLE).targets
-        given = _given_results(read, [CYCLE])[CYCLE]
+        given = reported_values(read, CYCLE)
 
     assert (len(shown.results), len(given)) == (is_kept, is_kept)
 

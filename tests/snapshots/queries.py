@@ -16,7 +16,7 @@ from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.keys.keys import list_authority_key_changes
 from services.reporting.projections.log import corrections, timeline
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.pledge.pledge_queries import target_names
+from services.reporting.projections.pledge.target_names import target_names
 from services.reporting.projections.recording import offices, records
 from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.registry.changed_names import changed_names

@@ -27,12 +27,12 @@ from thidua.deciding import (
     state_fault,
 )
 from thidua.deciding._joining import joining_days, owed_since
+from thidua.deciding._pledge import is_in_force_by_deadline
 from thidua.deciding._rule_versions import (
     CONTINUED_PLEDGE_REDRAFTED_SINCE,
     INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE,
     OPEN_PLEDGE_REPLACEABLE_SINCE,
     PLEDGE_SIGNED_LATE_SINCE,
-    UNSENT_PLEDGE_IN_FORCE_SINCE,
 )
 from thidua.deciding._topic import only_generated
 from thidua.deciding.deadlines import missed_deadline_refusal
@@ -237,10 +237,8 @@ def check_pledge_in_force(
     """
     if cycle.is_pledge_in_force:
         return None
-    deadline = (
-        _original_deadline(cycle, registry) if version >= UNSENT_PLEDGE_IN_FORCE_SINCE else None
-    )
-    if cycle.opened is not None and deadline is not None and deadline.days_late(local_day(rx)):
+    unextended = regulation_in_force(registry, Frame(cycle.frame.subject))
+    if cycle.opened is not None and is_in_force_by_deadline(unextended, local_day(rx), version):
         return None
     return state_fault(Phrase.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
 

@@ -22,6 +22,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.base import next_year
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding._pledge import target_applies
 from thidua.deciding._rule_versions import (
     OLDER_TARGET_RESULT_REFUSED_SINCE,
     PASS_FAIL_TARGETS_SINCE,
@@ -102,7 +103,7 @@ def decide_target_result_reported(data: p.TargetResultReportedV2, context: Conte
     if refusal := check_pledge_in_force(cycle, context.registry, rx, version):
         return refusal
     target = cycle.targets.get(data.target)
-    if target is None or (target.of and data.unit not in target.of):
+    if target is None or not target_applies(target.of, data.unit):
         return Refused(Code.TARGET_UNKNOWN, {"target": data.target})
     if data.unit not in cycle.signed:
         return state_fault(Phrase.UNIT_HAS_NOT_SIGNED(data.unit), p.PledgeSigned.word())

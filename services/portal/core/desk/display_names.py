@@ -436,9 +436,11 @@ class DisplayNames:
         name = event_field(task.offer.data, "ballot")
         opened = list_ballots(self._read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
+        if about is None:
+            return None
         # A ballot keeps the rulebook under which it was opened.
-        rulebook = about and find_rulebook(self._read, self._subject, about.rulebook)
-        if about is None or rulebook is None:
+        rulebook = find_rulebook(self._read, self._subject, about.rulebook)
+        if rulebook is None:
             return None
         questions = rulebook.rules.voting.questions
         by_names = any(item.about == about.about and item.form == "choose" for item in questions)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.projections.scoring.scores import reports, sheets
+from services.reporting.projections.reports.report_queries import find_report
+from services.reporting.projections.scoring.scores import sheets
 from services.reporting.projections.voting.ballot_queries import ballot_details
 from services.reporting.projections.voting.ballots import votes
 from thidua.contracts.ballots import HandsRecorded
@@ -29,8 +30,7 @@ def position_of_replaced_submission(read: ReadSnapshot, task: Task) -> int | Non
         case ScoreSheetSubmittedV3(unit=unit):
             row = read.first(sheets, cycle=task.offer.subject, unit=unit)
         case ReportSubmittedV3(unit=unit, kind=kind):
-            row = read.first(reports, cycle=task.offer.subject, unit=unit, kind=kind)
-            row = row if row and row["state"] == "submitted" else None
+            row = find_report(read, task.offer.subject, unit, kind)
         case HandsRecorded(ballot=ballot):
             rows = read.rows(votes, cycle=task.offer.subject, ballot=ballot, kind="hands")
             row = rows[0] if rows else None

@@ -8,7 +8,7 @@ from services.portal.core.forms.event_fields import cited_files, describe_event,
 from services.reporting.name_order import name_key
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.reports.period_reports import period_reports
-from services.reporting.projections.scoring.scores import reports
+from services.reporting.projections.reports.report_queries import submitted_reports
 from thidua.contracts import CONTRACTS
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import REMEDIES, Remedy
@@ -32,6 +32,9 @@ class Submission(NamedTuple):
     kind: str
     title: str
     fields: tuple[EventField, ...]
+    submitted: str = ""
+    """The time at which a report in force counts as submitted, which need not be that of its entry."""
+    is_empty: bool = False
 
     @property
     def files(self) -> tuple[CitedFile, ...]:
@@ -64,12 +67,17 @@ def current_reports(
 ) -> list[Submission]:
     """Return the reports in force of a cycle or of one *unit* in it, sorted by the unit's name and then by arrival."""
     rows = [
-        *read.rows(reports, cycle=cycle, state="submitted"),
+        *submitted_reports(read, cycle),
         *read.rows(period_reports, cycle=cycle),
     ]
     rows = [row for row in rows if unit in {None, row["unit"]}]
     rows.sort(key=lambda row: (name_key(formatter.name(row["unit"])), row["rx"]))
-    return submissions_at_positions(live, read, formatter, (row["position"] for row in rows))
+    by_position = {row["position"]: row for row in rows}
+    found = []
+    for one in submissions_at_positions(live, read, formatter, by_position):
+        row = by_position[one.entry.position]
+        found.append(one._replace(submitted=row["rx"], is_empty=bool(row.get("empty"))))
+    return found
 
 
 def publishers_that_can_correct(entry: TimelineEntry) -> list[str]:

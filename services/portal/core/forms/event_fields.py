@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import COMMITMENTS
 from services.portal.core.forms.thresholds import format_proportion
-from services.reporting.projections.pledge.pledge_queries import target_names
+from services.reporting.projections.pledge.target_names import target_names
 from services.reporting.projections.registry.year_kinds import YEAR_FIELDS, event_year_kinds
 from services.reporting.projections.rulebook.rules import find_rulebook
 from thidua.contracts._declared import ABOUT

@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from pydantic import BaseModel
 
     from services.portal.core.rendering.fragments import Fragment, Part
+    from services.reporting.progress import PendingStep
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.projections.voting.outdated import OutdatedResult
@@ -186,6 +187,18 @@ class Formatter:
         elif cause in {"quota", "rules"} and kinds == {"award"}:
             step = "award"
         return self.label("outdated next step", step)
+
+    def content_task_name(self, report: str) -> str:
+        """Return the name of the task that is left after a *report* was submitted without content."""
+        return f"{report} ({self.t('đã nộp, cần bổ sung nội dung', 'submitted, but its content is awaited')})"
+
+    def pending_step_name(self, step: PendingStep) -> str:
+        """Return the name of an outstanding step in the cluster's own terms."""
+        if step.period:
+            return self.terms.period(step.period)
+        if step.empty:
+            return self.content_task_name(self.label("step", step.step))
+        return self.label("step", step.step)
 
     def award_obstacle(self, award: Award) -> str:
         """Return why an undecided proposal of this formatter's cycle cannot be awarded, or nothing."""

@@ -55,6 +55,8 @@ class Fact(NamedTuple):
     """The judge version that these values need, if their event type is older."""
     is_prerequisite: bool = False
     """True if the later facts of its part rest on it, so that their refusals would only bury its own error."""
+    is_resubmitted: bool = False
+    """True if a change is a new submission with its own date, instead of a correction."""
 
     @property
     def key(self) -> Hashable:

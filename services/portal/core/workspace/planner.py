@@ -277,6 +277,8 @@ class Planner:
             # The signer's own act has no stated date or source.
             if is_recorded or year.actor_code(fact.actor, fact.day) == year.request.code:
                 return True
+        if fact.is_resubmitted:
+            return self._plan_event(fact, data)
         remedy = REMEDIES[fact.event_type]
         if isinstance(remedy, Remedy) and remedy.correctable:
             if year.judge_version < remedy.correctable_since:

@@ -9,7 +9,6 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.documents.dates import to_day
 from services.portal.features.agenda.calendar_file import CalendarEntry
 from services.portal.features.home.cycle_view import CycleView, registries_and_cycles_of_unit
-from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.inspections import inspections
 from services.reporting.projections.rulebook.rules import cycle_regulation
@@ -71,7 +70,7 @@ class _CycleCalendarBuilder:
         if not row:
             return
         for cell in (*row.cells, *row.periods):
-            is_done = cell.state not in OUTSTANDING
+            is_done = not cell.is_awaited
             # Another unit does the cross-check, and only a proposed unit has a dossier.
             is_others = cell.step == "cross-check" or (
                 cell.step == "dossier" and not (is_done or cell.due)
@@ -81,6 +80,8 @@ class _CycleCalendarBuilder:
             name = (
                 words.terms.period(cell.period) if cell.period else words.label("step", cell.step)
             )
+            if cell.empty and not is_done:
+                name = words.content_task_name(name)
             key = f"step/{cell.step}/{cell.period or ''}"
             yield self._build_deadline_entry(
                 key, name, date.fromisoformat(cell.until), is_done=is_done

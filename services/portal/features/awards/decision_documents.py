@@ -18,9 +18,9 @@ from services.portal.core.documents.decisions import closing_articles, reward_cl
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.meetings import cite_minutes
 from services.portal.core.documents.openings import decision_opening
-from services.portal.core.documents.rewards import reward_due, salary_clause, salary_notices
 from services.portal.core.documents.signers import signer_title_for_organisation
 from services.portal.core.documents.subjects import YEAR
+from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
 from services.portal.features.conference.minutes import proposing_conference
 from services.reporting.projections.awards.undecided import award_obstacles, undecided_proposals
 

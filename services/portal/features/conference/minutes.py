@@ -291,8 +291,9 @@ def _pledge_agenda_item(data: DocumentData, conference: Conference) -> _AgendaIt
         if not signed:
             continue
         name = f"giao ước thi đua năm {data.formatter.year(data.year + offset)}"
-        count = f"{len(signed)}/{len(agreed.members)} đơn vị"
-        is_complete = len(signed) == len(agreed.members)
+        parties = {*agreed.members, *signed}
+        count = f"{len(signed)}/{len(parties)} đơn vị"
+        is_complete = len(signed) == len(parties)
         who = "" if is_complete else f" ({data.join_short_names(signed)})"
         blocks: list[Block] = [
             Paragraph(

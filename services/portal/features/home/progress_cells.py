@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.fragments import Fragment
     from services.portal.features.home.cycle_view import CycleView
-    from services.reporting.progress import Cell, PendingStep
+    from services.reporting.progress import Cell
 
 
 class ProgressCells:
@@ -24,7 +24,7 @@ class ProgressCells:
         self._view, self._s, self._t = view, formatter, formatter.t
         self._cycle_words = formatter.for_cycle(view.cycle)
 
-    def step_name(self, step: Cell | PendingStep) -> str:
+    def step_name(self, step: Cell) -> str:
         """Return the name of a step or reporting period in the cluster's own terms."""
         words = self._cycle_words
         return words.terms.period(step.period) if step.period else words.label("step", step.step)
@@ -43,17 +43,17 @@ class ProgressCells:
             [tag(self._t("muộn", "late"), "warning"), " "] if cell.state == "late" else None,
             self.claim_note(unit, cell),
             self.record_mark(cell),
-            [" ", self.outstanding_tag(cell)] if cell.empty else None,
+            [" ", tag(self._t("chưa có nội dung", "without content"), "warning")]
+            if cell.empty
+            else None,
         )
 
     def _submitted(self, unit: str, cell: Cell) -> str:
-        if cell.empty:
-            return self._t("Báo cáo trống", "Empty report")
         if cell.state == "declined":
             return self._s.label("step state", "declined")
         if cell.step == "self-score":
             return f"✓ {self._s.points(self._view.self_scores.get(unit))}"
-        if not cell.step.endswith("report"):
+        if cell.empty or not cell.step.endswith("report"):
             return f"✓ {self._s.format_date(cell.rx)}"
         files = self._view.file_counts.get(cell.position or 0)
         count = f" ({files} {self._t('tệp', noun_for(files, 'file'))})" if files else ""

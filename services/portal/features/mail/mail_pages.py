@@ -14,7 +14,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.features.home.cycle_view import CycleView
 from services.portal.features.year.step_tasks import task_for_results
-from services.reporting.progress import OUTSTANDING, TARGET_RESULTS
+from services.reporting.progress import TARGET_RESULTS
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts.ballots import ClusterReportSubmitted
 from thidua.contracts.pledges import ShortcomingMended
@@ -90,5 +90,5 @@ def _find_tasks_by_name(view: CycleView, name: str) -> list[Task]:
     cells = [cell for cell in (*row.cells, *row.periods) if cell.step == event] if row else []
     if not cells:
         return [task for task in view.tasks if task.event_name == event]
-    due = (cell for cell in cells if cell.due and cell.state in OUTSTANDING)
+    due = (cell for cell in cells if cell.due and cell.is_awaited)
     return [task for cell in due if (task := view.task_for_own_step(cell))]

@@ -41,9 +41,9 @@ from services.portal.features.scoring.documents import (
 from services.reporting.projections.conference import conferences
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import list_reports
-from services.reporting.projections.year.board import empty_report_positions
+from services.reporting.projections.year.board import read_progress_board
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -112,17 +112,26 @@ def _membership_lines(data: DocumentData) -> list[Paragraph]:
     return [Paragraph(members), *([Paragraph(f"{officers}.")] if officers else [])]
 
 
+def _units_owing_report(data: DocumentData) -> list[str]:
+    """Return the members and the ranked former members, except those that were no members when it fell due."""
+    units = set(data.units)
+    if data.ranking is not None:
+        units.update(row.unit for row in data.ranking.rows)
+    board = read_progress_board(data.read, data.cycle)
+    exempt = {row.unit for row in board.rows if row.cell("report").is_exempt}
+    return data.sort_as_listed(units - exempt)
+
+
 def _member_summaries(data: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
-    empty = empty_report_positions(data.read, [data.cycle])
     reports = {
         report["unit"]: report
-        for report in list_reports(data.read, data.cycle)
-        if (report["kind"], report["state"]) == ("yearly", "submitted")
-        and data.precedes_signing(report["rx"])
-        and report["position"] not in empty
+        for report in submitted_reports(data.read, data.cycle, kind="yearly")
+        if data.precedes_signing(report["rx"])
     }
-    missing = [unit for unit in data.units if unit not in reports]
+    missing = [unit for unit in _units_owing_report(data) if unit not in reports]
     received = f"Có {len(reports)}/{len(reports) + len(missing)} đơn vị đã gửi báo cáo năm."
+    for unit in data.sort_as_listed(unit for unit in reports if reports[unit]["empty"]):
+        received += f" Báo cáo của {data.unit_full_name(unit)} gửi {format_date(reports[unit]['rx'])}, chưa có nội dung."
     if missing:
         received += f" Chưa gửi: {data.join_unit_names(missing)}."
     # A year that was entered without any report says nothing about who sent one.
@@ -146,7 +155,7 @@ def _activity_sentences(data: DocumentData) -> tuple[str, ...]:
     if launch := find_campaign_launch(data.read, data.cycle):
         lines.append(f"Phát động phong trào thi đua với chủ đề “{launch['theme']}”")
     if (agreed := find_pledge(data.read, data.cycle)) and agreed.signed_units:
-        signed = f"{len(agreed.signed_units)}/{len(agreed.members)}"
+        signed = f"{len(agreed.signed_units)}/{len(agreed.signatures)}"
         lines.append(f"Tổ chức ký kết giao ước thi đua, có {signed} đơn vị ký")
     lines += [
         f"Tổ chức hội nghị sơ kết {format_date(review['held_on'])} tại {review['place']}"

@@ -23,15 +23,16 @@ from services.portal.features.movement.report_sentences import (
     describe_shortcomings,
     recorded_or_typed,
 )
-from services.portal.features.reports.earlier_results import result_until
+from services.portal.features.reports.earlier_results import values_until
 from services.portal.features.reports.figures import (
     PAPER_REPORT_SUMMARY,
     figure_name,
-    sum_earlier_years,
 )
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
-from services.reporting.projections.scoring.score_queries import list_reports
+from services.reporting.projections.pledge.target_results import carried_over
+from services.reporting.projections.reports.report_queries import find_report, submitted_reports
 from thidua.contracts.base import format_points
+from thidua.deciding._pledge import target_applies
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -58,14 +59,7 @@ def yearly_report(data: DocumentData) -> OfficialDocument:
 
 def _unit_report(data: DocumentData, kind: str) -> OfficialDocument:
     """Build a report prefilled with the summary, figures and target results; the unit writes the rest."""
-    sent = next(
-        (
-            each
-            for each in list_reports(data.read, data.cycle, data.about)
-            if each["kind"] == kind and each["state"] == "submitted"
-        ),
-        None,
-    )
+    sent = find_report(data.read, data.cycle, data.about, kind)
     data = data.as_of_date(sent["rx"] if sent else None)
     about, ahead = _HEADINGS_BY_KIND[kind]
     # These items are not tracked per half-year, so only the yearly report lists them.
@@ -126,9 +120,8 @@ def units_with_report_content(kind: str) -> Callable[[DocumentData], list[str]]:
     """Return a function that lists the units whose report of a *kind* has a summary or figures, and so is more than an outline."""
     return lambda data: [
         report["unit"]
-        for report in list_reports(data.read, data.cycle)
-        if (report["kind"], report["state"]) == (kind, "submitted")
-        and (report["figures"] or report["summary"] not in {PAPER_REPORT_SUMMARY, None, ""})
+        for report in submitted_reports(data.read, data.cycle, kind=kind)
+        if report["figures"] or report["summary"] not in {PAPER_REPORT_SUMMARY, None, ""}
     ]
 
 
@@ -152,17 +145,20 @@ def target_results(data: DocumentData, until: date, report_kind: str = "yearly")
     agreed = find_pledge(data.read, data.cycle)
     if agreed is None or not agreed.targets:
         return []
+    values = values_until(data, until, report_kind)
     rows = []
     for place, target in enumerate(agreed.targets, 1):
-        if target.of and data.about not in target.of:
+        if not target_applies(target.of, data.about):
             continue
         asked = data.format_target(target)
-        own = result_until(data, target, until, report_kind)
+        own = values.get((data.about, target.target))
         if own is None:
             rows.append((f"{place}", target.name_vi, asked, NOTHING, "chưa có số liệu"))
             continue
-        counted = format_points(own + sum_earlier_years(data, target).get(data.about, 0))
-        reached = _format_result(data, target, format_points(own), counted)
+        counted = format_points(
+            own.value + carried_over(data.read, data.cycle, target.target).get(data.about, 0)
+        )
+        reached = _format_result(data, target, format_points(own.value), counted)
         short = "đang thực hiện" if target.ahead else "chưa đạt"
         met = "đạt" if meets_target(counted, data.target_value(target), target.sense) else short
         rows.append((f"{place}", target.name_vi, asked, reached, met))

@@ -1,63 +1,52 @@
-"""A unit's result for a target as it stood on an earlier day. The read models keep only the latest."""
+"""The units' results for the targets as they stood on an earlier day. The read models keep only the latest."""
 
 from __future__ import annotations
 
-from decimal import Decimal
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
-from services.portal.core.documents.dates import to_day
+from services.portal.core.documents.subjects import YEAR
 from services.reporting.projected_entry import read_batch
 from services.reporting.projections.log.corrections import earlier_publications
-from services.reporting.projections.scoring.score_queries import list_reports
-from thidua.contracts._pass_fail import FAILED, PASSED
+from services.reporting.projections.pledge.target_results import (
+    ReportedValue,
+    latest_results,
+    reported_values,
+)
 from thidua.contracts.pledges import TargetResultReportedV2
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
     from datetime import date
 
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
 
-class _Reported(NamedTuple):
-    position: int
-    value: Decimal
+def values_until(
+    data: DocumentData, until: date, report_kind: str = "yearly"
+) -> dict[tuple[str, str], ReportedValue]:
+    """Return the values that count for the time up to the day *until*, by unit and code."""
+    return reported_values(
+        data.read, data.cycle, until, report_kind, _replaced_results(data, until)
+    )
 
 
-def result_until(
-    data: DocumentData, target: PledgeTarget, until: date, report_kind: str
-) -> Decimal | None:
-    """
-    Return the value that the document's unit gave for a target up to the day *until*.
-
-    If it gave one both in its report and as the target's result, the later one is used, as in the cluster's report.
-    """
-    given = [
-        _Reported(report["position"], Decimal(report["figures"][target.target]))
-        for report in list_reports(data.read, data.cycle, data.about)
-        if (report["kind"], report["state"]) == (report_kind, "submitted")
-        and target.target in report["figures"]
-        and to_day(report["rx"]) <= until
+def _replaced_results(data: DocumentData, until: date) -> Iterator[ReportedValue]:
+    """Yield, from the archive, the results that one for a day after *until* has replaced."""
+    positions = [
+        position
+        for latest in latest_results(data.read, data.cycle)
+        if latest.as_of > until and data.about in {YEAR, latest.unit}
+        for position in earlier_publications(data.read, latest.position)
+        if position <= data.boxes.size()
     ]
-    if result := _last_target_result(data, target, until):
-        given.append(result)
-    if target.is_pass_fail:
-        given = [one for one in given if one.value in {PASSED, FAILED}]
-    return max(given).value if given else None
-
-
-def _last_target_result(data: DocumentData, target: PledgeTarget, until: date) -> _Reported | None:
-    """Return the last result that the document's unit reported for a day up to *until*."""
-    latest = next((one for one in target.results if one.unit == data.about), None)
-    if latest is None:
-        return None
-    if latest.as_of <= until.isoformat():
-        return _Reported(latest.position, Decimal(latest.value))
-    earlier = earlier_publications(data.read, latest.position)
-    archived = [position for position in earlier if position <= data.boxes.size()]
-    newest_first = list(data.boxes.entries_at(archived))[::-1]
-    for entry in read_batch(newest_first, ()):
+    for entry in read_batch(list(data.boxes.entries_at(sorted(positions))), ()):
         result = entry.data
-        if isinstance(result, TargetResultReportedV2) and result.as_of <= until:
-            return _Reported(entry.position, result.value)
-    return None
+        if isinstance(result, TargetResultReportedV2):
+            yield ReportedValue(
+                result.unit,
+                result.target,
+                result.value,
+                result.as_of,
+                entry.effective_date,
+                entry.position,
+            )

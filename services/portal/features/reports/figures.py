@@ -4,24 +4,30 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from datetime import date
 from decimal import ROUND_HALF_UP, Decimal
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.rendering.formatting import NOTHING
+from services.portal.features.reports.earlier_results import values_until
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
-from services.reporting.projections.scoring.score_queries import list_reports
+from services.reporting.projections.pledge.target_results import (
+    ReportedValue,
+    carried_over,
+    reported_values,
+)
 from thidua.excel.wording import comparable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
+    from collections.abc import Collection, Mapping
 
     from services.portal.core.documents.blocks import Block
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
 PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy."
-"""The text of a recorded report without a file. A report without any content would count as not done."""
+"""The text of a recorded report without a file. Otherwise its unit would be asked for the content."""
 _HUNDREDTH: Final = Decimal("0.01")
 _NUMBERED_CODE: Final = re.compile(r"(ct|chi-tieu)-\d+")
 """The desk numbers each year's targets by their rows, so such a code may have stood for another target last year."""
@@ -69,35 +75,23 @@ def figure_name(code: str, target: PledgeTarget | None) -> str:
 
 def collect_reported_figures(data: DocumentData) -> list[ReportedFigure]:
     """Return the pledge's targets, followed by the other figures in the members' yearly reports."""
-    targets, values = _year_figures(data, data.cycle, data.precedes_signing)
-    old_targets, old_values = _year_figures(data, data.cycle_at_year_offset(-1), lambda _: True)
+    last_year = data.cycle_at_year_offset(-1)
+    targets = _targets(data, data.cycle)
+    values = _by_figure(values_until(data, data.signed_on or date.max))
+    old_targets = _targets(data, last_year)
+    old_values = _by_figure(reported_values(data.read, last_year))
     figures = []
     for code in dict.fromkeys([*targets, *values]):
         target = targets.get(code)
         old_code = comparable_code(target, old_targets) if target else code
         previous = old_values.get(old_code, {}) if old_code else {}
-        carried_over = sum_earlier_years(data, target) if target else {}
+        earlier = carried_over(data.read, data.cycle, code)
         figures.append(
             ReportedFigure(
-                figure_name(code, target), target, values.get(code, {}), previous, carried_over
+                figure_name(code, target), target, values.get(code, {}), previous, earlier
             )
         )
     return figures
-
-
-def sum_earlier_years(data: DocumentData, target: PledgeTarget) -> dict[str, Decimal]:
-    """Return each unit's total over the pledge's earlier years, or nothing unless *target* is cumulative."""
-    if target.years != "sum":
-        return {}
-    agreed = find_pledge(data.read, data.cycle)
-    if agreed is None or agreed.term is None:
-        return {}
-    totals: dict[str, Decimal] = {}
-    for offset in range(agreed.term.first - data.year, 0):
-        _, values = _year_figures(data, data.cycle_at_year_offset(offset), lambda _: True)
-        for unit, value in values.get(target.target, {}).items():
-            totals[unit] = totals.get(unit, 0) + value
-    return totals
 
 
 def comparable_code(target: PledgeTarget, old_targets: Mapping[str, PledgeTarget]) -> str | None:
@@ -115,31 +109,18 @@ def comparable_code(target: PledgeTarget, old_targets: Mapping[str, PledgeTarget
     return None if old_target and old_target.measure != target.measure else target.target
 
 
-def _year_figures(
-    data: DocumentData, cycle: str, is_known: Callable[[str], bool]
-) -> tuple[dict[str, PledgeTarget], dict[str, dict[str, Decimal]]]:
-    """
-    Return a year's pledge targets, and the reported values by figure and unit.
-
-    If a unit gave a value both in a report and as a target's result, the later one is used.
-    """
+def _targets(data: DocumentData, cycle: str) -> dict[str, PledgeTarget]:
     agreed = find_pledge(data.read, cycle)
-    targets = {target.target: target for target in agreed.targets} if agreed else {}
-    reported = [
-        (report["position"], code, report["unit"], value)
-        for report in list_reports(data.read, cycle)
-        if (report["kind"], report["state"]) == ("yearly", "submitted") and is_known(report["rx"])
-        for code, value in report["figures"].items()
-    ] + [
-        (result.position, code, result.unit, result.value)
-        for code, target in targets.items()
-        for result in target.results
-        if is_known(result.as_of)
-    ]
+    if agreed is None:
+        return {}
+    return {target.target: target for target in agreed.targets}
+
+
+def _by_figure(reported: Mapping[tuple[str, str], ReportedValue]) -> dict[str, dict[str, Decimal]]:
     values: dict[str, dict[str, Decimal]] = {}
-    for _, code, unit, value in sorted(reported):
-        values.setdefault(code, {})[unit] = Decimal(value)
-    return targets, values
+    for one in reported.values():
+        values.setdefault(one.code, {})[one.unit] = one.value
+    return values
 
 
 def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Block]:

@@ -77,9 +77,11 @@ def _report_blocks(
     entry = report.entry
     yield Title(report.kind.upper(), formatter.full_name(entry.unit or ""))
     yield Paragraph(
-        f"{formatter.cycle_name(entry.subject)}. Nhận lúc {formatter.timestamp(entry.rx)}."
+        f"{formatter.cycle_name(entry.subject)}. Nhận ngày {formatter.format_date(report.submitted)}."
     )
     yield Paragraph(f"{entry.vi}.")
+    if report.is_empty:
+        yield Paragraph("Báo cáo chưa có nội dung.")
     summary = event_field(report.data, "summary")
     for field in report.fields:
         if field.text and field.text != summary:

@@ -13,7 +13,7 @@ from services.portal.core.rendering.errors import LogLoadingError, require_found
 from services.portal.core.routing import CYCLE_API
 from services.reporting.projections.registry.units import units
 from services.reporting.projections.reports.period_reports import period_reports
-from services.reporting.projections.scoring.scores import reports
+from services.reporting.projections.reports.report_queries import submitted_reports
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -55,7 +55,7 @@ def reports_api(site: Site) -> APIRouter:
 def _list_reports(site: Site, read: ReadSnapshot, cycle: str, unit: str) -> list[UnitReport]:
     require_found(read.first(units, unit=unit), unit)
     rows = [
-        *read.rows(reports, cycle=cycle, unit=unit, state="submitted"),
+        *submitted_reports(read, cycle, unit),
         *read.rows(period_reports, cycle=cycle, unit=unit),
     ]
     return [

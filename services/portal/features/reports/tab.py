@@ -18,6 +18,8 @@ from services.portal.core.workspace.cells import (
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.core.workspace.tabs import Part, Tab
 from services.portal.features.reports.figures import PAPER_REPORT_SUMMARY
+from services.reporting.projections.reports.report_queries import find_report
+from services.units.queries import is_scoring_closed
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
@@ -87,6 +89,7 @@ class _Report:
             default=PAPER_REPORT_SUMMARY if is_paper_only and not lock_reason else "",
         )
         self.cells = [self.day, self.file, self.summary]
+        self._awaits_content = self._is_own and "kind" in item and _awaits_content(year, unit, name)
 
     def facts(self) -> Iterator[Fact]:
         if not is_row_filled(*self.cells):
@@ -106,7 +109,16 @@ class _Report:
             day.recorded_item,
             day.value,
             required_cells=[day],
+            is_resubmitted=self._awaits_content,
         )
+
+
+def _awaits_content(year: YearEditor, unit: str, kind: str) -> bool:
+    """Return whether a report has no content and can still be replaced."""
+    report = find_report(year.request.read, year.cycle, unit, kind)
+    if report is None or is_scoring_closed(year.request.ledger.units, year.cycle):
+        return False
+    return bool(report["empty"])
 
 
 class _Result:

@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.core.desk.submissions import current_reports
 from services.portal.core.field_names import dumped_field
 from services.portal.core.forms.form_parsing import row_keys
-from services.reporting.projections.scoring.scores import reports, sheets
+from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.scoring.scores import sheets
 from thidua.contracts.rulebook import parents
 from thidua.contracts.units import CrossCheckRecordedV3, MarkV3
 
@@ -101,9 +102,7 @@ def build_cross_check_view(
     sheet = read.first(sheets, cycle=cycle, unit=data.unit)
     marks = sheet["marks"] if sheet else {}
     attached = [
-        file
-        for report in read.rows(reports, cycle=cycle, unit=data.unit, state="submitted")
-        for file in report["evidence"]
+        file for report in submitted_reports(read, cycle, data.unit) for file in report["evidence"]
     ]
     codes, criteria = _row_codes(typed), []
     unopened = {group.code: group for group in rulebook.scoring.criteria}

@@ -39,6 +39,7 @@ from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
 from services.portal.core.signing.salary_warnings import salary_warnings
 from services.portal.features.reports.late_penalties import late_penalties
+from services.portal.features.reports.review_warnings import report_warnings
 from services.portal.features.scoring.closing_preview import last_ranking
 from services.portal.features.scoring.exemptions import exemption_warnings
 from services.portal.features.scoring.protests import (
@@ -164,6 +165,7 @@ def render_review(
                 desk_request.formatter, desk_request.ledger, tried.ledger, event.subject
             ),
             *salary_warnings(desk_request, tried.ledger, [envelope]),
+            *report_warnings(desk_request, tried.ledger, [envelope]),
             *signing_warnings(
                 event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
             ),

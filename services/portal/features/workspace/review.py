@@ -14,6 +14,7 @@ from services.portal.core.workspace.cells import Table
 from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
 from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY
 from services.portal.core.workspace.tabs import Link
+from services.portal.features.reports.review_warnings import report_warnings
 from services.portal.features.scoring.exemptions import exemption_warnings
 from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
 from services.reporting.filed_papers import list_filed_papers
@@ -33,6 +34,8 @@ class _Review:
     def __init__(self, planned: PlannedYear) -> None:
         year, notes = planned.year, planned.notes()
         notes += exemption_warnings(year.formatter, year.request.ledger, year.ledger, year.cycle)
+        envelopes = [event.envelope for event in planned.planner.batch.events]
+        notes += report_warnings(year.request, year.ledger, envelopes)
         moved = [cell for cell in year.cells.values() if cell.changes_with_source]
         self.consequences = [
             *(

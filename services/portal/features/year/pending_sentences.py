@@ -21,7 +21,10 @@ def outstanding_steps(s: Formatter, board: Board) -> Fragment:
             who = s.label("office", "chair")
         elif len(step.units) == len(board.rows) > 1:
             who = s.t("tất cả các đơn vị", "all units")
-        return [s.inline_label("step", step.step), deadline, " (", who, ")"]
+        name = s.inline_label("step", step.step)
+        if step.empty:
+            name = s.content_task_name(name)
+        return [name, deadline, " (", who, ")"]
 
     if overdue := [describe(step) for step in board.next if step.overdue]:
         return _sentence(s.t("Quá hạn", "Overdue"), separated(overdue, "; "))

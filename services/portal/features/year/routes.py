@@ -29,6 +29,7 @@ from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch
 from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.reports.period_reports import list_period_reports
+from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import (
@@ -130,6 +131,9 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "criteria": {item.code: item for item in criteria},
                 "table": rules.rules.scoring if rules else None,
                 "reports": list_reports(read, cycle, code),
+                "empty_reports": [
+                    one["position"] for one in submitted_reports(read, cycle, code) if one["empty"]
+                ],
                 "examples": [
                     item
                     for item in list_good_practice_examples(read, cycle)

@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.field_names import dumped_event_field
-from services.reporting.progress import OUTSTANDING
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -64,12 +63,10 @@ def with_due_steps_required(cycle_tasks: Iterable[Task], row: BoardRow) -> list[
     """
     listed = list(cycle_tasks)
     due = [
-        task_for_step(listed, row.unit, cell)
-        for cell in row.cells
-        if cell.due and cell.state in OUTSTANDING
+        task_for_step(listed, row.unit, cell) for cell in row.cells if cell.due and cell.is_awaited
     ]
     # The page of the yearly report asks for the results too.
-    if row.cell("report").state not in OUTSTANDING:
+    if not row.cell("report").is_awaited:
         due.append(task_for_results(listed, row))
     return [
         replace(task, offer=replace(task.offer, is_required=True), is_due=True)

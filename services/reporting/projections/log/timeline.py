@@ -31,8 +31,8 @@ from services.reporting.projections.log.timeline_sentences import (
     describe_recorded_entry,
     describe_refused_entry,
 )
-from services.reporting.projections.pledge.pledge_queries import pass_fail_targets, target_names
 from services.reporting.projections.pledge.pledges import drafts
+from services.reporting.projections.pledge.target_names import pass_fail_targets, target_names
 from services.reporting.projections.recording.records import Record, paper_records_at_positions
 from services.reporting.projections.registry.imported_awards import imported_awards
 from services.reporting.projections.registry.organisations import (

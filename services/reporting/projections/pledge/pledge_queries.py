@@ -2,25 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from math import inf
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.projections.pledge.in_force import current_draft
 from services.reporting.projections.pledge.pledge_terms import Term, find_pledge_year_range
 from services.reporting.projections.pledge.pledges import (
     drafts,
     launches,
     pledges,
-    results,
     revisions,
     signatures,
 )
+from services.reporting.projections.pledge.target_results import carried_over, reported_values
 from services.reporting.projections.rulebook.rules import days_late
-from services.reporting.projections.year.cycles import conclusion_time, steps
-from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail, is_pass_fail_limit
+from services.reporting.projections.year.cycles import conclusion_time, pledge_answer_times
+from thidua.contracts._pass_fail import is_pass_fail
 from thidua.contracts.base import format_points, next_year
 
 if TYPE_CHECKING:
@@ -127,9 +127,8 @@ def find_pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
     if row is None:
         return None
     versions = read.rows(drafts, cycle=cycle)
-    # Until the pledge is opened for signing, show the latest draft.
-    version = versions[-1]["version"] if row["opened"] is None and versions else row["version"]
-    draft = next((candidate for candidate in versions if candidate["version"] == version), None)
+    draft = current_draft(read, cycle)
+    version = (draft or row)["version"]
     members = row["members"] or []
     term = find_pledge_year_range(read, cycle, version)
     return Pledge(
@@ -144,7 +143,7 @@ def find_pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
         opened=row["opened"],
         concluded=conclusion_time(read, cycle),
         sent=row["sent"],
-        signatures=_read_signatures(read, cycle, version, members, term),
+        signatures=_read_signatures(read, cycle, version, members),
         targets=_read_targets(read, cycle, draft, term),
         hash=draft["hash"] if draft else None,
         position=draft["position"] if draft else None,
@@ -172,20 +171,16 @@ def _chair(read: ReadSnapshot, cycle: str, row: Row) -> str | None:
 
 
 def _read_signatures(
-    read: ReadSnapshot, cycle: str, version: int, members: list[str], term: Term | None
+    read: ReadSnapshot, cycle: str, version: int, members: list[str]
 ) -> list[Signature]:
     columns = ("unit", "answer", "signer_role", "reason", "rx", "kid", "hash", "position")
     responses = {
         row["unit"]: Signature(*(row[column] for column in columns))
         for row in read.rows(signatures, cycle=cycle, version=version)
     }
-    # A signature's row takes the time of its correction, but its step keeps the time of the answer.
-    cycles = {cycle}
-    if term is not None:
-        cycles.update(next_year(cycle, year) for year in range(term.first, term.until + 1))
-    answered = dict(read.values(steps, "position", "rx", cycle=cycles, step="pledge"))
+    answered = pledge_answer_times(read, cycle)
     for unit, response in responses.items():
-        responses[unit] = replace(response, rx=answered.get(response.position, response.rx))
+        responses[unit] = replace(response, rx=answered.get(unit, response.rx))
     empty_fields = (None,) * 6
     return [
         responses.get(unit) or Signature(unit, "open", *empty_fields)
@@ -198,7 +193,7 @@ def _read_targets(
 ) -> list[PledgeTarget]:
     if draft is None:
         return []
-    reported = read.rows(results, cycle=cycle)
+    reported = sorted(reported_values(read, cycle).values())
     year = int(cycle.rpartition("/")[2])
     # A revision of a multi-year pledge stays in force in the following years.
     revised = [
@@ -206,28 +201,25 @@ def _read_targets(
         for covered in range(year if term is None else term.first, year + 1)
         for row in read.rows(revisions, cycle=next_year(cycle, covered))
     ]
-    earlier_sums = _sum_earlier_results(
-        read, cycle, range(term.first, year) if term is not None else range(0)
-    )
     targets = []
     for target in draft["targets"]:
         code, years = target["target"], target.get("years", "each")
         changes = [dict(row) for row in revised if row["target"] == code]
         value = changes[-1]["value"] if changes else target["value"]
         target_results = []
-        for row in reported:
-            if row["target"] != code or not is_result_for(target, row["value"]):
+        earlier = carried_over(read, cycle, code)
+        for one in reported:
+            if one.code != code:
                 continue
-            sum_before = earlier_sums.get((code, row["unit"]), Decimal(0)) if years == "sum" else 0
-            counted = format_points(Decimal(row["value"]) + sum_before)
+            counted = format_points(one.value + earlier.get(one.unit, 0))
             target_results.append(
                 TargetResult(
-                    row["unit"],
-                    row["value"],
+                    one.unit,
+                    format_points(one.value),
                     meets_target(counted, value, target["sense"]),
-                    row["as_of"],
-                    row["note"],
-                    row["position"],
+                    one.as_of.isoformat(),
+                    one.note,
+                    one.position,
                     counted,
                 )
             )
@@ -249,41 +241,7 @@ def _read_targets(
     return targets
 
 
-def _sum_earlier_results(
-    read: ReadSnapshot, cycle: str, years: range
-) -> dict[tuple[str, str], Decimal]:
-    """Return the sum of each unit's results for each target over *years*, keyed by (target, unit)."""
-    sums: dict[tuple[str, str], Decimal] = {}
-    for year in years:
-        for row in read.rows(results, cycle=next_year(cycle, year)):
-            key = row["target"], row["unit"]
-            sums[key] = sums.get(key, Decimal(0)) + Decimal(row["value"])
-    return sums
-
-
-def is_result_for(target: Mapping[str, Any], value: str) -> bool:
-    """Return whether *value* answers a drafted target. A figure does not if the target has since been redrafted as pass/fail."""
-    needs_verdict = is_pass_fail_limit(target["sense"], target["value"], target["measure"])
-    return not needs_verdict or Decimal(value) in {PASSED, FAILED}
-
-
 def meets_target(value: str, target_value: str, sense: str) -> bool:
     """Return whether a figure reaches a target that is a minimum (``at-least``) or a maximum."""
     reached, limit = Decimal(value), Decimal(target_value)
     return reached >= limit if sense == "at-least" else reached <= limit
-
-
-def target_names(read: ReadSnapshot, cycle: str) -> dict[str, str]:
-    """Return the names of a cycle's pledge targets, by target code."""
-    draft_rows = sorted(read.rows(drafts, cycle=cycle), key=lambda row: row["version"])
-    return {target["target"]: target["name_vi"] for row in draft_rows for target in row["targets"]}
-
-
-def pass_fail_targets(read: ReadSnapshot, cycle: str) -> set[str]:
-    """Return the codes of a cycle's pass/fail targets, in any version of its pledge."""
-    return {
-        target["target"]
-        for row in read.rows(drafts, cycle=cycle)
-        for target in row["targets"]
-        if is_pass_fail_limit(target["sense"], target["value"], target["measure"])
-    }

@@ -25,7 +25,7 @@ from thidua.contracts.remedies import identifying_fields
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
+    from services.reporting.rows import BufferedRows, Row
     from thidua.contracts import EventData
 
 pledges = define_table(
@@ -215,6 +215,11 @@ def _on_pledge_carried_over(
         opened=entry.effective_time,
         opened_at=entry.position,
     )
+
+
+def is_continued(pledge: Row) -> bool:
+    """Return whether a pledge was carried over from last year, which opens it without a chair."""
+    return pledge["opened"] is not None and pledge["chair"] is None
 
 
 @PLEDGES.on(p.PledgeSigned)

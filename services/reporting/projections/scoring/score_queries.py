@@ -11,6 +11,7 @@ from services.reporting.projections.evidence.file_signatures import read_signatu
 from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.recording.records import find_recorders_for_unit
 from services.reporting.projections.registry.members import read_joining_days
+from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.scoring.score_changes import (
     format_optional_points,
@@ -221,7 +222,7 @@ def _scoring_version(read: ReadSnapshot, cycle: str) -> int:
 
 def _reporting(read: ReadSnapshot, cycle: str, unit: str) -> Reporting:
     regulation = cycle_regulation(read, cycle)
-    sent = read.rows(reports, cycle=cycle, unit=unit, state="submitted")
+    sent = submitted_reports(read, cycle, unit)
     days = {row["kind"]: local_day(parse_instant(row["rx"])) for row in sent}
     joined = None
     if _scoring_version(read, cycle) >= DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE:

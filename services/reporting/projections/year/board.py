@@ -10,9 +10,10 @@ from services.reporting.projections import inspections
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.evidence.signed_papers import signed_papers
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.pledge.pledge_queries import is_result_for
-from services.reporting.projections.pledge.pledges import drafts
+from services.reporting.projections.pledge.in_force import targets_in_force
+from services.reporting.projections.pledge.pledges import drafts, is_continued, pledges
 from services.reporting.projections.pledge.pledges import results as target_results
+from services.reporting.projections.pledge.target_results import reported_values
 from services.reporting.projections.registry.members import (
     list_year_members,
     read_joining_days,
@@ -22,17 +23,25 @@ from services.reporting.projections.registry.organisations import find_cluster_o
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import memberships, unit_names, units
 from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.scoring.scores import reports, teams
 from services.reporting.projections.year.cycles import cycles as cycle_rows
-from services.reporting.projections.year.cycles import milestones, steps, suspensions
+from services.reporting.projections.year.cycles import (
+    milestones,
+    pledge_answer_times,
+    report_step_name,
+    steps,
+    suspensions,
+)
 from thidua.clock import local_day
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Sequence
     from datetime import datetime
 
     from services.reporting.rows import Row
@@ -57,19 +66,20 @@ def read_progress_boards(
     for table in (
         steps, milestones, suspensions, proposals, extensions, teams, period_reports,
         inspections.inspections, inspections.remedies, rulebooks, cycle_rows, drafts,
+        reports, signed_papers, pledges, target_results,
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
+    _preload_earlier_answers(read, cycles)
     clusters = [cycle.split("/")[1] for cycle in cycles]
     codes = [row["unit"] for row in read.preload(memberships, "cluster", clusters)]
     read.preload(units, "unit", codes)
     read.preload(unit_names, "unit", codes)
     get_name_lookup(read).load_listings(cycles)
-    moment, empty = now or last_arrival_time(read), empty_report_positions(read, cycles)
-    given = _given_results(read, cycles)
+    moment = now or last_arrival_time(read)
     results = []
     for cycle in cycles:
         today = local_day(moment) if moment else date(int(cycle.rpartition("/")[2]), 1, 1)
-        records = _load_cycle_records(read, cycle, today, empty, given[cycle])
+        records = _load_cycle_records(read, cycle, today)
         results.append(cycle_progress(records, today))
     return results
 
@@ -88,53 +98,33 @@ def latest_result_position(read: ReadSnapshot, **filters: object) -> int:
     return max(filter(None, positions), default=0)
 
 
-def empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
-    """Return the log positions of the reports that have no summary, figures, files or signed copy."""
-    empty = read.values(
-        reports, "hash", "position", cycle=set(cycles), summary=None, figures={}, evidence=[]
-    )
-    signed = read.values(signed_papers, "event", cycle=set(cycles)) if empty else []
-    return {position for event, position in empty if (event,) not in signed}
+def _completed_steps(read: ReadSnapshot, cycle: str) -> dict[tuple[str, str], Row]:
+    done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
+    for report in submitted_reports(read, cycle):
+        done[report["unit"], report_step_name(report["kind"])] = report
+    for unit, answered in pledge_answer_times(read, cycle).items():
+        done[unit, "pledge"] = {**done[unit, "pledge"], "rx": answered}
+    return done
 
 
-def _given_results(read: ReadSnapshot, cycles: Sequence[str]) -> dict[str, set[tuple[str, str]]]:
-    """Return each cycle's units and targets that have a result. A figure of the yearly report counts, as in the cluster's report."""
-    given: dict[str, set[tuple[str, str]]] = {cycle: set() for cycle in cycles}
-    results = read.values(target_results, "cycle", "unit", "target", "value", cycle=set(cycles))
-    targets = {
-        (cycle, one["target"]): one
-        for cycle in cycles
-        for draft in sorted(read.rows(drafts, cycle=cycle), key=lambda row: row["version"])
-        for one in draft["targets"]
-    }
-    for cycle, unit, target, value in results:
-        if (cycle, target) not in targets or is_result_for(targets[cycle, target], value):
-            given[cycle].add((unit, target))
-    yearly = read.values(
-        reports, "cycle", "unit", "figures", cycle=set(cycles), kind="yearly", state="submitted"
-    )
-    for cycle, unit, figures in yearly:
-        given[cycle].update((unit, target) for target in figures or ())
-    return given
+def _preload_earlier_answers(read: ReadSnapshot, cycles: Sequence[str]) -> None:
+    """Load the years from which pledges were continued, with two queries for each year back."""
+    while cycles:
+        continued = filter(is_continued, read.preload(pledges, "cycle", cycles))
+        cycles = [Frame(row["cycle"]).before for row in continued]
+        read.preload(steps, "cycle", cycles)
 
 
-def _load_cycle_records(
-    read: ReadSnapshot,
-    cycle: str,
-    today: date,
-    empty: Collection[int],
-    results: Collection[tuple[str, str]],
-) -> CycleRecords:
+def _load_cycle_records(read: ReadSnapshot, cycle: str, today: date) -> CycleRecords:
     authority, cluster, digits = cycle.split("/")
     year, rules = int(digits), cycle_regulation(read, cycle)
     organised = find_cluster_organisation(read, cluster, year, authority) or UNSAID
-    done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
+    done = _completed_steps(read, cycle)
     codes = {*list_year_members(read, cycle, today), *(unit for unit, _ in done)}
     reached = reached_milestones(read, cycle)
     is_closed = any(row["closed"] for row in read.rows(cycle_rows, cycle=cycle))
     joined = read_joining_days(read, cycle)
     book = find_rulebook(read, cycle) if joined or is_closed or "ranking" in reached else None
-    pledge = max(read.rows(drafts, cycle=cycle), key=lambda row: row["version"], default=None)
     return CycleRecords(
         cycle,
         members=get_name_lookup(read).sort_as_listed(codes, cycle),
@@ -146,7 +136,6 @@ def _load_cycle_records(
         },
         milestones=reached,
         teams=read.rows(teams, cycle=cycle),
-        empty_reports=empty,
         proposed={row["unit"] for row in read.rows(proposals, cycle=cycle)},
         suspended={
             row["unit"]
@@ -166,8 +155,8 @@ def _load_cycle_records(
             if book and getattr(book.rules.requirements, step)
         ],
         is_closed=is_closed,
-        targets={one["target"]: one["of"] for one in pledge["targets"]} if pledge else {},
-        results=results,
+        targets={one["target"]: one["of"] for one in targets_in_force(read, cycle, today)},
+        results=reported_values(read, cycle).keys(),
         joined=joined,
         needs_registration=book is None or book.rules.requirements.registration,
     )

@@ -19,7 +19,7 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.officers.officers import officer_steps
-from services.reporting.projections.pledge.pledges import pledges
+from services.reporting.projections.pledge.pledges import is_continued, pledges
 from services.reporting.projections.reports.sent_reports import current_report
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -27,6 +27,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.contracts.remedies import identifying_fields
 from thidua.contracts.scoring import ScoresAgreed
+from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -291,7 +292,7 @@ def _on_pledge_milestone_withdrawn(
 def _on_report_submitted(
     entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: BufferedRows
 ) -> None:
-    _record_step(entry, rows, data.unit, _report_step_name(data.kind))
+    _record_step(entry, rows, data.unit, report_step_name(data.kind))
 
 
 @CYCLES.on(u.ReportWithdrawn)
@@ -300,17 +301,17 @@ def _on_report_withdrawn(
 ) -> None:
     report = current_report(entry, rows, data.unit, data.kind)
     if report is None:
-        rows.delete(steps, entry.subject, data.unit, _report_step_name(data.kind))
+        rows.delete(steps, entry.subject, data.unit, report_step_name(data.kind))
     else:
         columns = {name: report[name] for name in ("rx", "hash", "position")}
-        rows.upsert(steps, entry.subject, data.unit, _report_step_name(data.kind), **columns)
+        rows.upsert(steps, entry.subject, data.unit, report_step_name(data.kind), **columns)
 
 
 @CYCLES.on_withdrawn(u.ReportWithdrawn)
 def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: BufferedRows) -> None:
     if report := current_report(entry, rows, item.unit, item.kind):
         columns = {name: report[name] for name in ("rx", "hash", "position")}
-        rows.upsert(steps, entry.subject, item.unit, _report_step_name(item.kind), **columns)
+        rows.upsert(steps, entry.subject, item.unit, report_step_name(item.kind), **columns)
 
 
 @CYCLES.on(u.ScoreSheetSubmittedV3)
@@ -393,7 +394,7 @@ def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRo
         rows.put(cycles, cycle=cycle, authority=authority, cluster=cluster, year=int(year))
 
 
-def _report_step_name(kind: str) -> str:
+def report_step_name(kind: str) -> str:
     return "report" if kind == "yearly" else "half-year-report"
 
 
@@ -471,10 +472,25 @@ def conclusion_time(read: ReadSnapshot, cycle: str) -> str | None:
     row = read.first(pledges, cycle=cycle)
     if row is None or row["concluded"] is None:
         return None
-    answers = read.rows(steps, cycle=cycle, step="pledge")
-    times: list[str] = [one["rx"] for one in answers if one["unit"] in (row["members"] or ())]
-    times.append(row["concluded"])
+    answers = pledge_answer_times(read, cycle)
+    times = [answers[unit] for unit in row["members"] or () if unit in answers]
+    # A continued pledge that all have signed is concluded again as soon as its year opens.
+    if not times or not is_continued(row) or row["concluded"] != row["opened"]:
+        times.append(row["concluded"])
     return max(times)
+
+
+def pledge_answer_times(read: ReadSnapshot, cycle: str) -> dict[str, str]:
+    """Return when each unit signed or declined. Neither a correction nor the pledge's continuation changes that time."""
+    answers = [row for row in read.rows(steps, cycle=cycle) if row["step"] == "pledge"]
+    times = {row["unit"]: row["rx"] for row in answers}
+    pledge = read.first(pledges, cycle=cycle)
+    if pledge is not None and is_continued(pledge):
+        earlier = pledge_answer_times(read, Frame(cycle).before)
+        for row in answers:
+            if row["position"] == pledge["opened_at"]:
+                times[row["unit"]] = earlier.get(row["unit"], row["rx"])
+    return times
 
 
 def _build_cycle(row: Any) -> Cycle:

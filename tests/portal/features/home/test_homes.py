@@ -138,8 +138,9 @@ def test_the_chair_is_not_told_that_all_is_done_while_something_is_due_or_empty(
         assert ALL_DONE not in chair.text
         assert "Quá hạn 99 ngày" in chair.row("Điện Biên")
         assert "Chưa nộp" in chair.row("Cao Bằng")
-        assert "Báo cáo trống" in chair.row("Sơn La")
-        assert "1 đơn vị quá hạn 0/7" in screen(
+        assert "01/07/2020" in chair.row("Sơn La")
+        assert "chưa có nội dung" in chair.row("Sơn La")
+        assert "1 đơn vị quá hạn 1/7" in screen(
             desk, f"{DESK}/{AUTHORITY}?loc=qua-han"
         ).text.replace("Báo cáo ", "")
         [urgent] = screen(desk, f"{DESK}/CBG").tree.xpath("//section[@class='urgent']")
