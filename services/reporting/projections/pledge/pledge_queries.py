@@ -7,6 +7,7 @@ from decimal import Decimal
 from math import inf
 from typing import TYPE_CHECKING, Any
 
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.pledge.in_force import current_draft
 from services.reporting.projections.pledge.pledge_terms import Term, find_pledge_year_range
@@ -18,8 +19,10 @@ from services.reporting.projections.pledge.pledges import (
     signatures,
 )
 from services.reporting.projections.pledge.target_results import carried_over, reported_values
+from services.reporting.projections.registry.members import list_year_members
 from services.reporting.projections.rulebook.rules import days_late
 from services.reporting.projections.year.cycles import conclusion_time, pledge_answer_times
+from thidua.clock import local_day
 from thidua.contracts._pass_fail import is_pass_fail
 from thidua.contracts.base import format_points, next_year
 
@@ -181,10 +184,13 @@ def _read_signatures(
     answered = pledge_answer_times(read, cycle)
     for unit, response in responses.items():
         responses[unit] = replace(response, rx=answered.get(unit, response.rx))
+    parties = {*members, *responses}
+    if members and (now := last_arrival_time(read)):
+        # A unit that joined after the opening may sign too.
+        parties.update(list_year_members(read, cycle, local_day(now)))
     empty_fields = (None,) * 6
     return [
-        responses.get(unit) or Signature(unit, "open", *empty_fields)
-        for unit in sorted({*members, *responses})
+        responses.get(unit) or Signature(unit, "open", *empty_fields) for unit in sorted(parties)
     ]
 
 
