@@ -20,19 +20,21 @@ def main():
     options = parser.parse_args()
     install_caches()
     collect_seldom()
-    failures = defaultdict(dict)
+    failures = defaultdict(set)
     for seed in range(options.first, options.first + options.years):
         started = time.process_time()
         year = play(seed)
         # A site is a large cycle of references, which the tuned collector would keep for many years.
         gc.collect()
         for mismatch in year.mismatches:
-            failures[mismatch.outlet, mismatch.fact].setdefault(seed, mismatch)
+            kind = f"{mismatch.outlet} ({mismatch.fact})"
+            if kind not in failures:
+                print(f"Seed {seed}: {mismatch}")
+            failures[kind].add(seed)
         counts = f"{len(year.mismatches)} of {len(year.comparisons)} comparisons differ"
         print(f"Seed {seed}: {counts} ({time.process_time() - started:.1f} s of CPU)", flush=True)
-    for _, by_seed in sorted(failures.items()):
-        print(by_seed[min(by_seed)])
-        print(f"    {len(by_seed)} years, such as", *list(by_seed)[:8])
+    for kind, seeds in sorted(failures.items()):
+        print(f"{kind}: {len(seeds)} years, such as", *sorted(seeds)[:8])
     return bool(failures)
 
 
