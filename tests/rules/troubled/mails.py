@@ -10,7 +10,10 @@ def extension_mail(outlets, record):
 def reminder_mail(outlets, record):
     mails = outlets.mails("/report\n")
     yield from _check(record, mails, Fact.REPORT, record.owing_report())
-    days = {day_in(find(r"hạn cuối (.*)\n.*/report$", body)) for body in mails.values()}
+    lines = {unit: find(r"^(.*)\n.*/report$", body) for unit, body in mails.items()}
+    submitted = {unit for unit, line in lines.items() if "đã nộp" in line}
+    yield Fact.REPORT, "without content", submitted, record.without_content
+    days = {day_in(line) for unit, line in lines.items() if unit not in submitted}
     yield Fact.TERMS, "deadline", days, {record.report_deadline()}
 
 

@@ -215,7 +215,8 @@ def audit_report(outlets, record):
     refused = units_in(record, find_all(r"không công nhận (.*)", results))
     yield Fact.OFFICERS, "refused", refused, sorted(record.refused)
     ranked = names_in(find(r"^\| Xếp hạng (.*)", results))
-    yield Fact.NAME, "ranking", ranked, record.names(record.ranked, record.acts["ranking"])
+    # An auditor compares the approved ranking with the minutes.
+    yield Fact.NAME, "ranking", ranked, record.names(record.ranked, record.acts["conference"])
     nominees = names_in(find(r"^\| Biểu quyết co .*Số phiếu: (.*)", results))
     yield Fact.VOTE, "nominees", nominees, record.names(record.nominees, record.acts["conference"])
     rewards = dict(re.findall(r"Hải Vân tặng (.*), tiền thưởng (.*)", results))
