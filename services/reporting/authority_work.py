@@ -76,7 +76,9 @@ def _finished_years(
         return set()
     states = read.values(conferences, "cycle", "state", cycle=reported)
     meeting = {cycle for cycle, state in states if state != "closed"}
-    return reported - meeting - {one.cycle for one in undecided if one.obstacle is None}
+    # A suspension only postpones the decision.
+    waiting = {one.cycle for one in undecided if one.obstacle in {None, "suspended"}}
+    return reported - meeting - waiting
 
 
 def _years_to_open(read: ReadSnapshot, cycles: Sequence[Cycle]) -> Iterator[tuple[str, str]]:

@@ -8,6 +8,8 @@ from fractions import Fraction
 from math import ceil
 from typing import TYPE_CHECKING
 
+from thidua.deciding._rule_versions import SUSPENDED_UNIT_NOT_AWARDED_SINCE
+
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
@@ -74,6 +76,15 @@ def excluding_title(titles: Mapping[str, Title], title: Title, held: Iterable[st
         if other in title.excludes or (other in titles and title.code in titles[other].excludes):
             return other
     return None
+
+
+def suspension_bars_award(
+    regulation: RegulationIssuedV4 | None, version: int, *, has_exception: bool
+) -> bool:
+    """Return whether a unit that is suspended cannot receive a new award."""
+    if version < SUSPENDED_UNIT_NOT_AWARDED_SINCE or has_exception:
+        return False
+    return regulation is None or regulation.suspended == "not-considered"
 
 
 def title_for_recipient(title: Title, who: str) -> Title:

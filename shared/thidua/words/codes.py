@@ -415,6 +415,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
             "không đủ số phiếu tán thành của Hội đồng",
             "too few of the council voted in favour",
         ),
+        "suspended": ("đơn vị đang bị tạm dừng xét khen thưởng", "the unit is suspended"),
         "other-title": (
             "đã có hình thức khác không được tặng cùng năm",
             "the unit has another title that excludes this one",

@@ -33,10 +33,14 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._awards import council_allows, excluding_title, reward_on
+from thidua.deciding._awards import (
+    council_allows,
+    excluding_title,
+    reward_on,
+    suspension_bars_award,
+)
 from thidua.deciding._rule_versions import (
     SUCCESSOR_NOTIFIED_SINCE,
-    SUSPENDED_UNIT_NOT_AWARDED_SINCE,
 )
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
@@ -234,14 +238,10 @@ def check_not_suspended(context: EventContext, unit: str) -> Refused | None:
     This applies from version 3 of the decision rules, unless the regulation or an exception allows the award.
     The correction of an earlier decision is not a new award.
     """
-    suspension, regulation = context.eligibility_facts.suspended.get(unit), context.regulation
-    if (
-        context.version < SUSPENDED_UNIT_NOT_AWARDED_SINCE
-        or suspension is None
-        or context.event.correction is not None
-        or (regulation is not None and regulation.suspended != "not-considered")
-        or (unit, "not-suspended") in context.eligibility_facts.exceptions
-    ):
+    if unit not in context.eligibility_facts.suspended or context.event.correction is not None:
+        return None
+    has_exception = (unit, "not-suspended") in context.eligibility_facts.exceptions
+    if not suspension_bars_award(context.regulation, context.version, has_exception=has_exception):
         return None
     facts = {"nominee": unit, "rule": "not-suspended", "fact": Phrase.SUSPENDED(unit)}
     return Refused(Code.NOT_ELIGIBLE, facts)

@@ -15,10 +15,17 @@ from services.reporting.projections.awards.awards import (
     state_titles,
 )
 from services.reporting.projections.dossiers import dossiers
+from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.rulebook.cluster_rules import extensions
-from services.reporting.projections.rulebook.rules import cycle_regulation
+from services.reporting.projections.rulebook.rules import cycle_regulation, exceptions
+from services.reporting.projections.year.cycles import suspensions
 from thidua.contracts.ballots import CouncilVoted
-from thidua.deciding._awards import council_allows, council_votes_in_force, excluding_title
+from thidua.deciding._awards import (
+    council_allows,
+    council_votes_in_force,
+    excluding_title,
+    suspension_bars_award,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -36,7 +43,7 @@ class UndecidedProposal(NamedTuple):
     cycle: str
     unit: str
     title: str
-    obstacle: Literal["appraisal", "council", "other-title"] | None = None
+    obstacle: Literal["appraisal", "council", "other-title", "suspended"] | None = None
     voted_on: date | None = None
 
 
@@ -54,6 +61,8 @@ def undecided_proposals(read: ReadSnapshot, cycles: set[str]) -> list[UndecidedP
         council_votes,
         replaced_council_votes,
         extensions,
+        suspensions,
+        exceptions,
     ):
         read.preload(table, "cycle", waiting)
     return [one for cycle in waiting for one in _with_obstacles(read, cycle, waiting[cycle])]
@@ -83,10 +92,23 @@ def _with_obstacles(
             yield one._replace(obstacle="council")
         elif title and excluding_title(titles, title, _held_titles(read, cycle, one.unit)):
             yield one._replace(obstacle="other-title")
+        elif _is_barred_by_suspension(read, cycle, one.unit):
+            yield one._replace(obstacle="suspended")
         elif vote:
             yield one._replace(voted_on=vote.held_on)
         else:
             yield one
+
+
+def _is_barred_by_suspension(read: ReadSnapshot, cycle: str, unit: str) -> bool:
+    states = {row["unit"]: row["state"] for row in read.rows(suspensions, cycle=cycle)}
+    if states.get(unit) != "suspended":
+        return False
+    waived = {row["rule"] for row in read.rows(exceptions, cycle=cycle) if row["unit"] == unit}
+    judge = read.first(judge_versions, service="ballots") or {"version": 1}
+    return suspension_bars_award(
+        cycle_regulation(read, cycle), judge["version"], has_exception="not-suspended" in waived
+    )
 
 
 def _session(row: dict[str, Any]) -> CouncilVoted:

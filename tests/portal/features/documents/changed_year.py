@@ -25,10 +25,10 @@ def event(publisher, name, data, **fields):
 
 
 @contextmanager
-def site_before(folder, stop, *events):
+def site_before(folder, stop, *events, year=YEAR.lines):
     """Yield the site on which *events* take the place of the line *stop*."""
     lines = [
-        *YEAR.lines[: YEAR.lines.index(stop)],
+        *year[: year.index(stop)],
         *(stop.model_copy(update=one) for one in events),
         stop,
     ]

@@ -10,6 +10,7 @@ from services.reporting.snapshot import read_snapshot
 from tests.portal.features.documents.changed_year import (
     CYCLE,
     PAPERS,
+    YEAR,
     event,
     line_of,
     site_before,
@@ -59,6 +60,19 @@ async def test_a_draft_leaves_out_rejected_units_and_its_page_says_why(tmp_path)
 async def test_a_unit_returns_to_the_draft_when_the_council_votes_again(tmp_path):
     with site_before(tmp_path, DECISION, council({"DBN": 3}), council({"DBN": 20})) as site:
         assert await recipients(site) == [*NAMES]
+
+
+async def test_a_draft_leaves_out_a_suspended_unit_whose_award_the_judge_refuses(tmp_path):
+    data = {"unit": "DBN", "reason": "Đang thanh tra", "basis": "Công văn số 5"}
+    suspension = event("BVHTTDL", "units.unit-suspended.v1", data)
+    refused = {"data": line_of("award-decided", unit="DBN").data, "expect": "NOT_ELIGIBLE"}
+    issued = line_of("regulation-issued", year=2020)
+    stricter = issued.model_copy(update={"data": issued.data | {"suspended": "not-considered"}})
+    lines = list(YEAR.lines)
+    lines[lines.index(issued)] = stricter
+    with site_before(tmp_path, DECISION, suspension, refused, year=lines) as site:
+        assert "Điện Biên" not in await text(site, DRAFT, "//article//table")
+        assert "Điện Biên, vì đơn vị đang bị tạm dừng" in await text(site, DRAFT)
 
 
 async def test_no_decision_is_drafted_if_every_unit_was_rejected(tmp_path):
