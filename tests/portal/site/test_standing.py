@@ -24,6 +24,7 @@ from tests.reporting.year import (
     regulation,
     spring,
 )
+from tests.units import year_2020
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
@@ -110,6 +111,7 @@ def test_who_joins_in_the_spring_of_a_school_year_is_on_its_board(tmp_path: Path
     log.publish_event(
         MINISTRY, u.ClusterOrganised(cluster="BGPB", year=2020, basis="QĐ 1", organisation=school)
     )
+    log.publish_event(MINISTRY, year_2020.unit("MOI", "Mới"))
     log.publish_event(
         MINISTRY,
         u.MembershipStarted(cluster="BGPB", unit="MOI", valid_from=date(2021, 2, 1), basis="QĐ 2"),
