@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 pytest_plugins = [
     "thidua.testing.fixtures",
     "tests.support.buckets",
+    "tests.support.extended",
     "tests.support.fixed_date",
     "tests.support.tiers",
 ]

@@ -88,6 +88,10 @@ def test_every_address_that_its_pages_linked_to_still_answers(
         read_listing(name, "links") for name in RELEASED[: RELEASED.index(release) + 1]
     )
 
+    if release == RELEASED[-1]:
+        # CI's selection serves no release between the oldest and this one.
+        earlier = earlier[:1]
+
     def is_repeated(address: str) -> bool:
         plain = address.removeprefix("/en").replace(".xlsx", ".csv")
         return (plain != address and plain in linked) or any(address in old for old in earlier)
