@@ -127,10 +127,12 @@ def welcome_letter(recipient: str, name: str, added_by_name: str) -> Letter:
 def describe_deadline(label: str, step: PendingStep, today: date) -> str:
     """Return the line of a mail that states the deadline of an unfinished step, whose display name is *label*."""
     if step.empty:
-        return f"{label}: đã nộp nhưng chưa có nội dung, đề nghị đơn vị bổ sung"
+        label += " (đã nộp nhưng chưa có nội dung, đề nghị đơn vị bổ sung)"
     if step.until is None:
         return label
     last_day = date.fromisoformat(step.until)
+    if step.empty:
+        return f"{label}: bản gửi sau ngày {display_date(last_day)} được tính là nộp muộn"
     days = (last_day - today).days
     remaining = "hôm nay" if days == 0 else f"còn {days} ngày"
     state = f"đã quá hạn {-days} ngày" if step.overdue else remaining

@@ -346,7 +346,8 @@ def _build_unit_step_cell(
     row = records.steps.get((unit, step))
     cell = _build_cell(step, row, schedule)
     if row is not None and row.get("empty"):
-        is_replaceable = not records.is_settled and unit not in records.former
+        is_scoring_open = not records.is_closed and "scoring-closed" not in records.milestones
+        is_replaceable = is_scoring_open and unit not in records.former
         return replace(cell, empty=True, due=is_replaceable)
     if row is not None:
         return cell

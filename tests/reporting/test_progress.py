@@ -46,14 +46,14 @@ def test_a_step_is_due_two_weeks_before_its_last_day_and_overdue_after_it(today,
     assert pending(board, "report") == [expected]
 
 
-def test_an_empty_report_is_submitted_and_its_content_is_awaited_until_the_ranking():
+def test_an_empty_report_is_submitted_and_its_content_is_awaited_while_scoring_is_open():
     deadlines = Deadlines(yearly_report=by(12, 1))
     steps = {key: row | {"empty": True} for key, row in done("report").items()}
     board = progress("2020-12-02", deadlines=deadlines, steps=steps)
     [reminder] = (step for step in board.due_steps_of(board.rows[0].unit) if step.step == "report")
     assert (reminder.empty, reminder.overdue) == (True, False)
     assert board.rows[0].cell("report").state == "done"
-    ranked = progress("2020-12-02", steps=steps, milestones={"ranking": "2020-12-02T00:00:00Z"})
+    ranked = progress("2020-12-02", steps=steps, milestones={"scoring-closed": "2020-12-02T00:00:00Z"})
     assert not ranked.rows[0].cell("report").is_awaited
 
 

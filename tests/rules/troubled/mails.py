@@ -13,7 +13,7 @@ def reminder_mail(outlets, record):
     lines = {unit: find(r"^(.*)\n.*/report$", body) for unit, body in mails.items()}
     submitted = {unit for unit, line in lines.items() if "đã nộp" in line}
     yield Fact.REPORT, "without content", submitted, record.without_content
-    days = {day_in(line) for unit, line in lines.items() if unit not in submitted}
+    days = {day_in(line) for line in lines.values()}
     yield Fact.TERMS, "deadline", days, {record.report_deadline()}
 
 

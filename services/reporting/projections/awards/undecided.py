@@ -15,7 +15,7 @@ from services.reporting.projections.awards.awards import (
     state_titles,
 )
 from services.reporting.projections.dossiers import dossiers
-from services.reporting.projections.officers.leadership import judge_versions
+from services.reporting.projections.officers.leadership import read_judge_version
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import cycle_regulation, exceptions
 from services.reporting.projections.year.cycles import suspensions
@@ -105,9 +105,10 @@ def _is_barred_by_suspension(read: ReadSnapshot, cycle: str, unit: str) -> bool:
     if states.get(unit) != "suspended":
         return False
     waived = {row["rule"] for row in read.rows(exceptions, cycle=cycle) if row["unit"] == unit}
-    judge = read.first(judge_versions, service="ballots") or {"version": 1}
     return suspension_bars_award(
-        cycle_regulation(read, cycle), judge["version"], has_exception="not-suspended" in waived
+        cycle_regulation(read, cycle),
+        read_judge_version(read),
+        has_exception="not-suspended" in waived,
     )
 
 
