@@ -38,6 +38,7 @@ STEPS: Final = (
 """The steps that each unit completes during a year, in order."""
 PERIOD_REPORT: Final = "period-report"
 TARGET_RESULTS: Final = "target-results"
+_SCORED_STEPS: Final = frozenset({"half-year-report", "report", "self-score"})
 OUTSTANDING: Final = frozenset({"open", "missed"})
 REMINDER_PERIOD: Final = timedelta(days=14)
 """A step is due from this long before its deadline; earlier reminders would be ignored."""
@@ -207,6 +208,10 @@ class CycleRecords:
         """Whether the year is ranked or closed, so that it no longer waits for optional steps."""
         return self.is_closed or "ranking" in self.milestones
 
+    def accepts(self, step: str) -> bool:
+        """Return whether a unit's step can still be sent. Those on which points depend end with the scoring."""
+        return step not in _SCORED_STEPS or "scoring-closed" not in self.milestones
+
     def month_start(self, months: int) -> date:
         """Return the day that lies a number of months after the start of the cluster's year."""
         years, month = divmod(self.organisation.first_month - 1 + months, 12)
@@ -262,7 +267,7 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
         awaited = _awaited_results(records, unit, schedules)
         rows.append(BoardRow(unit, unit in records.suspended, cells, reports, awaited))
     pending = [
-        *_pending_unit_steps(rows),
+        *(step for step in _pending_unit_steps(rows) if records.accepts(step.step)),
         *_pending_results(rows),
         *_pending_shortcomings(records, today),
         *_pending_cluster_steps(records, schedules),
@@ -346,7 +351,7 @@ def _build_unit_step_cell(
     row = records.steps.get((unit, step))
     cell = _build_cell(step, row, schedule)
     if row is not None and row.get("empty"):
-        is_scoring_open = not records.is_closed and "scoring-closed" not in records.milestones
+        is_scoring_open = not records.is_closed and records.accepts(step)
         is_replaceable = is_scoring_open and unit not in records.former
         return replace(cell, empty=True, due=is_replaceable)
     if row is not None:
@@ -483,7 +488,9 @@ def _pending_results(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
 
 def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[PendingStep]:
     schedules = (
-        (unit, _build_schedule(_deadline_on_day(day), today)) for unit, day in records.shortcomings
+        (unit, _build_schedule(_deadline_on_day(day), today))
+        for unit, day in records.shortcomings
+        if unit not in records.former
     )
     return _group_units_by_step(
         (unit, PendingStep("shortcoming", due.until, [], due.is_overdue, due.is_due))

@@ -53,7 +53,9 @@ def test_an_empty_report_is_submitted_and_its_content_is_awaited_while_scoring_i
     [reminder] = (step for step in board.due_steps_of(board.rows[0].unit) if step.step == "report")
     assert (reminder.empty, reminder.overdue) == (True, False)
     assert board.rows[0].cell("report").state == "done"
-    ranked = progress("2020-12-02", steps=steps, milestones={"scoring-closed": "2020-12-02T00:00:00Z"})
+    ranked = progress(
+        "2020-12-02", steps=steps, milestones={"scoring-closed": "2020-12-02T00:00:00Z"}
+    )
     assert not ranked.rows[0].cell("report").is_awaited
 
 

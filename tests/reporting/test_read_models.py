@@ -12,7 +12,7 @@ from services.reporting.database import create_bookkeeping_tables
 from services.reporting.outcome import read_cycle_outcome
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import cluster_report, list_conferences
-from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.keys.keys import all_keys
 from services.reporting.projections.log.refused import find_refused_event, refused_events
 from services.reporting.projections.log.timeline import find_timeline_entry, timeline_entries

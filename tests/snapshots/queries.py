@@ -10,7 +10,7 @@ from services.portal.features.documents.catalogue import subject_labels
 from services.reporting.projections.awards.statistics import award_counts, compare_years
 from services.reporting.projections.awards.title_holders import current_title_holders
 from services.reporting.projections.conference.conferences import cluster_report
-from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.keys.keys import list_authority_key_changes

@@ -51,7 +51,8 @@ def pledge(outlets, record):
     day = record.acts["pledge"]
     yield Fact.ACT, "date", day_in(find(_LETTERHEAD_DATE, paper)), day
     yield Fact.PLEDGE, "target", int(find(r"ít nhất (\d+)", paper)), FIRST_TARGET
-    signers = names_in(find_all(r"^(.*) Giám đốc$", paper))
+    original, _, _ = paper.partition("Đơn vị tham gia giao ước sau:")
+    signers = names_in(find_all(r"^(.*) Giám đốc$", original))
     yield Fact.MEMBERS, "signers", signers, record.names(record.members(day), day)
 
 

@@ -59,7 +59,7 @@ def time_of(data: DocumentData, key: str, label: str) -> str:
 
 
 def describe_attendance_change(
-    data: DocumentData, change: AttendanceChange, opening: str = "Vào"
+    data: DocumentData, change: AttendanceChange, opening: str = "Vào", resumed: str | None = None
 ) -> str:
     """Say who arrived or left at one time. The date is given only if it is not the document's."""
     when = format_time(change.at)
@@ -70,6 +70,9 @@ def describe_attendance_change(
     if change.is_correction:
         when += ", theo danh sách điểm danh được đính chính"
         arrived, left = "được ghi là có dự", "được ghi là vắng"
+    elif change.at == resumed:
+        opening = "Khi họp lại vào"
+        left = "vắng mặt"
     moves = ((change.arrived, arrived), (change.left, left))
     said = "; ".join(f"{data.join_short_names(units)} {verb}" for units, verb in moves if units)
     return f"{opening} {when}: {said}"

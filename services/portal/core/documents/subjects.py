@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.year.cycles import steps
+from services.reporting.projections.year.audiences import list_participants
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -30,5 +30,4 @@ def without_duplicates(codes: Iterable[str]) -> list[str]:
 
 def current_and_former_members(data: DocumentData) -> list[str]:
     """Return the cluster's member units, including those that took part in the year and have since left."""
-    took_part = (row["unit"] for row in data.read.rows(steps, cycle=data.cycle))
-    return data.sort_as_listed({*data.units, *took_part})
+    return data.sort_as_listed(list_participants(data.read, data.cycle, data.document_date))

@@ -29,7 +29,11 @@ from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
 from services.reporting.projections.awards.undecided import award_obstacles
 from services.reporting.projections.log.timeline_sentences import publisher_display_name
-from services.reporting.projections.recording.records import Record, read_paper_records
+from services.reporting.projections.recording.records import (
+    Record,
+    paper_records,
+    read_paper_records,
+)
 from services.reporting.projections.registry.changed_names import ChangedName, changed_names
 from services.reporting.projections.registry.organisations import (
     read_cluster_terminology,
@@ -129,6 +133,12 @@ class Formatter:
         if subject not in self._by_subject:
             self._by_subject[subject] = Formatter(self.language, self._read, subject)
         return self._by_subject[subject]
+
+    def for_record(self, position: int | None) -> Formatter:
+        """Return a formatter that marks the entry at *position* if it was recorded from paper in another year."""
+        if self._read and position and (row := self._read.first(paper_records, position=position)):
+            return self.for_cycle(row["subject"])
+        return self
 
     def with_names_on(self, day: date | None) -> Formatter:
         """Return a copy that names units as on *day*, or else as on the day of the last log entry."""

@@ -48,7 +48,8 @@ from services.portal.features.voting.counting_minutes import format_percentage
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.statistics import awards_only_imported
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.dossiers import dossiers, list_dossiers
+from services.reporting.projections.dossier_queries import list_dossiers
+from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from thidua.contracts._subject import parse_subject
 

@@ -20,7 +20,7 @@ from services.portal.core.documents.blocks import (
     Table,
 )
 from services.portal.core.documents.body import assemble_document
-from services.portal.core.documents.dates import format_date
+from services.portal.core.documents.dates import format_date, to_day
 from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.documents.history import data_at_positions, source_positions
 from services.portal.core.documents.meetings import cite_minutes, conference_role, held_at
@@ -162,7 +162,7 @@ def _causes(data: DocumentData) -> list[Replacement]:
         if change.position <= recorded or change.position in mistyped:
             continue
         last = causes[-1] if causes and causes[-1].source == change.source else None
-        if last and last.reason is None and last.rx[:10] == change.rx[:10]:
+        if last and last.reason is None and to_day(last.rx) == to_day(change.rx):
             causes[-1] = replace(last, reason=change.reason)
         elif not last or change.reason not in {None, last.reason}:
             causes.append(change)

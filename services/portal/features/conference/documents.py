@@ -64,7 +64,7 @@ def _conference_start(data: DocumentData, name: str | None) -> str | None:
     """Return the start of the conference *name*, or of the latest one."""
     for conference in reversed(list_conferences(data.read, data.cycle)):
         if name in {None, conference.conference}:
-            return conference.starts
+            return conference.sitting_starts
     return None
 
 

@@ -87,7 +87,7 @@ def conference_minutes(data: DocumentData) -> OfficialDocument | None:
         "Biên bản hội nghị",
         *cluster_document_opening(data, "BB", "BIÊN BẢN", subject, dated=True),
         Heading("I. Thời gian, địa điểm, thành phần"),
-        Paragraph(f"1. Thời gian bắt đầu: {conference_start(data, began)}."),
+        Paragraph(f"1. Thời gian bắt đầu: {_describe_start(data, conference)}."),
         Paragraph(f"2. Địa điểm: {conference_place(data, conference)}."),
         *_attendance_blocks(data, conference, ballots),
         Heading("II. Nội dung hội nghị"),
@@ -110,6 +110,14 @@ def conference_minutes(data: DocumentData) -> OfficialDocument | None:
             recipients=(f"{data.authority_name} (để báo cáo)", data.all_members_phrase),
         ),
     )
+
+
+def _describe_start(data: DocumentData, conference: Conference) -> str:
+    """Name both sittings of an adjourned conference, because its attendance covers both."""
+    if conference.resumed is None:
+        return conference_start(data, held_at(conference))
+    first = conference_start(data, conference.starts)
+    return f"{first}; sau khi tạm hoãn, họp lại vào {conference_start(data, conference.resumed)}"
 
 
 def _ballots_as_held(data: DocumentData) -> list[Ballot]:
@@ -170,7 +178,9 @@ def _attendance_blocks(
         lines.append(f"Dự trực tuyến: {data.join_short_names(conference.remote)}")
     if conference.absent:
         lines.append(f"Vắng mặt: {data.join_unit_names(data.sort_as_listed(conference.absent))}")
-    lines += [describe_attendance_change(data, change) for change in changes]
+    lines += [
+        describe_attendance_change(data, change, resumed=conference.resumed) for change in changes
+    ]
     counted = (ballot for ballot in ballots if ballot.state == "decided")
     voters = max(((one.participants or 0) - (one.written or 0) for one in counted), default=0)
     if total and voters > len(attending):

@@ -12,6 +12,7 @@ from services.portal.core.workspace.tabs import Link, Part, Tab
 from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_parts import Votes
 from services.portal.features.scoring.tab import CLOSED_ON
+from services.reporting.projections.conference.conferences import list_conferences
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
@@ -134,17 +135,30 @@ def _undated_table(year: YearEditor, session: Session) -> Table:
 
 
 def _general_table(year: YearEditor, session: Session, approved: Cell | None) -> Table:
-    note = year.t(
-        "Chưa chốt điểm nên chưa bình xét được danh hiệu.",
-        "Titles can be voted on once scoring is closed.",
-    )
+    notes = []
+    for one in list_conferences(year.request.read, year.cycle):
+        if one.conference == session.name and one.resumed:
+            day = year.formatter.format_date(one.resumed)
+            notes.append(
+                year.t(
+                    f"Hội nghị đã tạm hoãn và họp lại ngày {day}; chủ trì và điểm danh là của buổi họp lại.",
+                    f"The conference was adjourned and resumed on {day}; the presiding unit and the attendance are those of that sitting.",
+                )
+            )
+    if not approved:
+        notes.append(
+            year.t(
+                "Chưa chốt điểm nên chưa bình xét được danh hiệu.",
+                "Titles can be voted on once scoring is closed.",
+            )
+        )
     return fields(
         year.t("Hội nghị tổng kết", "The year-end conference"),
         *(session.day, session.time, session.place, session.presiding),
         *([session.reason] if session.reason.key else []),
         *([approved] if approved else []),
         session.closed,
-        note="" if approved else note,
+        note=" ".join(notes),
         links=_links(year, session),
     )
 

@@ -16,6 +16,7 @@ from services.portal.features.conference.vote_tables import (
     tie_tables,
 )
 from thidua.contracts import ballots as b
+from thidua.contracts.base import next_year
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -126,6 +127,8 @@ class Votes:
             # A title's places that stay free are voted on again only from the conference screen.
             if vote is None or (number and vote.previous is None and item.for_year is None):
                 break
+            if vote.previous is None and _was_filled_before_closing(year, session, question):
+                break
             old = rounds[number].old if number < len(rounds) else None
             obstacles = {candidate.unit: candidate.obstacle for candidate in vote.candidates}
             earlier = () if vote.previous or old is None else rounds[number].units
@@ -191,3 +194,15 @@ def _awaiting_approval(facts: _Facts) -> Iterator[Fault]:
 def _ballots(year: YearEditor, session: Session, question: Question) -> list[Ballot]:
     held = session.state(year).agenda_item(question).ballots
     return [ballot for ballot in held if ballot.state != "voided"]
+
+
+def _was_filled_before_closing(year: YearEditor, session: Session, question: Question) -> bool:
+    """Return whether a closed conference filled an office, so that a later vacancy is another conference's business."""
+    held = _ballots(year, session, question)
+    if not held or not session.closed.recorded_item or not session.closed.value:
+        return False
+    last = held[-1]
+    if last.outcome is None or (last.settled is None and len(last.outcome.passed) < last.places):
+        return False
+    seats = year.ledger.seats(next_year(year.cycle, last.for_year or year.frame.year), year.today)
+    return any(seat.office == question.about and not seat.is_held for seat in seats)

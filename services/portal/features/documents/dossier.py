@@ -19,7 +19,7 @@ from services.portal.core.documents.packing import reproducible_zip
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.portal.features.documents.files import File, render_files
 from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup

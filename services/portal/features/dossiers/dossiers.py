@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
 from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.rulebook.requirements import missing_required_documents
 from thidua.contracts import ballots as b
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.tasks import Task
     from services.reporting.projections.awards.award_queries import Award
-    from services.reporting.projections.dossiers import Dossier, DossierDeadline
+    from services.reporting.projections.dossier_queries import Dossier, DossierDeadline
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import units as u
 

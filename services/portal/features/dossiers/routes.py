@@ -16,7 +16,7 @@ from services.portal.features.documents.dossier import missing_documents
 from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
 from services.portal.features.dossiers.dossiers_page import dossier_pages
 from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.dossiers import Dossier, list_dossiers
+from services.reporting.projections.dossier_queries import Dossier, list_dossiers
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.rulebook.requirements import required_documents
 from services.reporting.snapshot import ReadSnapshot

@@ -72,6 +72,13 @@ class HandOver:
         return self._request.ledger.officers(self.cycle, local_day(self._request.now)).chair
 
     @property
+    def caller_of_new_election(self) -> str | None:
+        """The unit that acts after the elected chair was refused. While there is one, the authority cannot name a chair."""
+        if self.frame.chair is None or self.named_chair is not None:
+            return None
+        return self._request.ledger.officers(self.cycle, local_day(self._request.now)).chair
+
+    @property
     def unrecognised(self) -> list[tuple[str, Officer]]:
         return [
             (office, holder)

@@ -173,11 +173,15 @@ def build_pledge_document(data: DocumentData) -> OfficialDocument | None:
     agreed = find_pledge(data.read, data.cycle)
     if agreed is None:
         return None
-    signed = {item.unit: item for item in agreed.signatures if item.answer == "signed"}
-    declined = {item.unit: item for item in agreed.signatures if item.answer == "declined"}
+    # A pledge of several years is one paper, with the parties of the year in which it was signed.
+    years = [*_earlier_years(data, agreed), agreed]
+    original = years[0]
+    answers = [item for pledge in years for item in pledge.signatures]
+    signed = {item.unit: item for item in answers if item.answer == "signed"}
+    declined = {item.unit: item for item in original.signatures if item.answer == "declined"}
     first_signature = min((item.rx for item in signed.values() if item.rx), default=None)
     data = data.as_of_date(first_signature or agreed.opened)
-    members = data.sort_as_listed(agreed.members or data.units)
+    members = data.sort_as_listed(original.members or data.units)
     head, draft, title, *_ = cluster_document_opening(
         data,
         "GƯ",
@@ -188,6 +192,8 @@ def build_pledge_document(data: DocumentData) -> OfficialDocument | None:
     places = tuple(
         _signature_field(data, unit, signed.get(unit)) for unit in members if unit not in declined
     )
+    awaited = (item.unit for item in agreed.signatures if item.answer == "open")
+    later = {*signed, *awaited}.difference(members) | (signed.keys() & declined.keys())
     has_theme = agreed.theme and agreed.theme != f"Giao ước thi đua năm {data.year_label}"
     lasting = (
         f"Giao ước có hiệu lực từ năm {data.formatter.year(agreed.term.first)} đến hết năm "
@@ -225,8 +231,26 @@ def build_pledge_document(data: DocumentData) -> OfficialDocument | None:
             f"{len(places):02} bản, mỗi đơn vị giữ một bản./."
         ),
         Signatures(places),
+        *_later_signatures(data, later, signed),
         *_revisions_annex(data, agreed),
     )
+
+
+def _earlier_years(data: DocumentData, agreed: Pledge) -> list[Pledge]:
+    if agreed.term is None:
+        return []
+    cycles = (data.cycle_at_year_offset(n) for n in range(agreed.term.first - data.year, 0))
+    return [pledge for cycle in cycles if (pledge := find_pledge(data.read, cycle))]
+
+
+def _later_signatures(
+    data: DocumentData, units: set[str], signed: dict[str, PledgeSignature]
+) -> list[Block]:
+    """Return the places of the units that were no parties on the paper's date."""
+    if not units:
+        return []
+    places = (_signature_field(data, unit, signed.get(unit)) for unit in data.sort_as_listed(units))
+    return [Paragraph("Đơn vị tham gia giao ước sau:"), Signatures(tuple(places))]
 
 
 def _unrecorded_text(data: DocumentData, signers: int) -> tuple[Block, ...]:

@@ -16,7 +16,7 @@ from services.portal.core.documents.body import (
 from services.portal.core.documents.dates import format_date
 from services.portal.core.documents.openings import cluster_document_opening
 from services.portal.core.documents.signatures import chair_signature_blocks
-from services.portal.core.documents.subjects import year_subject_if
+from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
 from services.portal.features.movement.report_sentences import (
     describe_commendations,
     describe_good_practices,
@@ -174,7 +174,7 @@ def _describe_all_units(
 ) -> tuple[str, ...]:
     return tuple(
         f"{data.unit_full_name(unit)}: {text}"
-        for unit in data.units
+        for unit in current_and_former_members(data)
         for text in describe(data, unit)
     )
 

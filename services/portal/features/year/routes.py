@@ -20,7 +20,7 @@ from services.reporting.progress import Board
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.movement import list_good_practice_examples

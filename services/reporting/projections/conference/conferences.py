@@ -314,6 +314,20 @@ class Conference:
     conclusions: str | None = None
     recorded_afterwards: bool = False
 
+    @property
+    def resumed(self) -> str | None:
+        """When the conference met again after an adjournment, or ``None`` if it has not."""
+        if self.adjourned_reason is None or self.state == "adjourned":
+            return None
+        return self.opened
+
+    @property
+    def sitting_starts(self) -> str | None:
+        """The start of the latest or the next sitting."""
+        if self.state == "adjourned":
+            return self.resumes
+        return self.resumed or self.starts
+
 
 _OPENING_TIME = timedelta(hours=1)
 """The conference's screen convenes a conference together with its opening, just after the time at which it starts."""

@@ -8,9 +8,10 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua.clock import parse_instant
+from thidua.clock import local_day, parse_instant
+from thidua.contracts import wire_names
 from thidua.contracts.ballots import BallotOpened
-from thidua.contracts.units import CycleClosed, ScoringClosed
+from thidua.contracts.units import CycleClosed, ScoringClosed, UnitRenamedV2
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_moment, display_number
 from thidua.words._plurals import format_sentence
@@ -56,6 +57,7 @@ _PROPOSAL_BY_CONSENT: Final = (
     "Cụm đề nghị tặng {unit} “{title}” (thống nhất, không bỏ phiếu)",
     "The cluster proposes {unit} for “{title}” (agreed without a vote)",
 )
+_RENAMINGS: Final = wire_names(UnitRenamedV2)
 _TYPE_BY_SHORT_NAME: Final = {tuple(kind.split(".")[1:3]): kind for kind in EVENTS}
 _DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
@@ -79,8 +81,11 @@ def describe_recorded_entry(
     templates = EVENTS.get(row["type"])
     if templates is None:
         return str(row["type"])
-    day = parse_instant(row["rx"]).date()
+    day = local_day(parse_instant(row["rx"]))
     facts = dict(row["facts"] or {})
+    if row["type"] in _RENAMINGS:
+        # The sentence has the new name already, so its subject keeps the old one.
+        day = date.fromordinal(max(1, date.fromisoformat(facts["valid_from"]).toordinal() - 1))
     if "cluster" in facts:
         facts["cluster"] = f"{row['subject'].partition('/')[0]}/{facts['cluster']}"
     formatted = {

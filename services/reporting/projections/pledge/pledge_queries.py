@@ -13,6 +13,7 @@ from services.reporting.projections.pledge.in_force import current_draft
 from services.reporting.projections.pledge.pledge_terms import Term, find_pledge_year_range
 from services.reporting.projections.pledge.pledges import (
     drafts,
+    is_continued,
     launches,
     pledges,
     revisions,
@@ -167,6 +168,8 @@ def find_campaign_launch(read: ReadSnapshot, cycle: str) -> dict[str, Any] | Non
 
 def _chair(read: ReadSnapshot, cycle: str, row: Row) -> str | None:
     """Return the chair under whom the pledge was opened, or the right one if that appointment was a mistake."""
+    if is_continued(row):
+        return None
     first = next(iter(read.rows(officer_steps, cycle=cycle, office="chair")), None)
     is_replaced = first is not None and first["position"] > (row["opened_at"] or inf)
     chair: str | None = first["unit"] if first and is_replaced else row["chair"]

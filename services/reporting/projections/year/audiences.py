@@ -1,12 +1,13 @@
-"""The units that a year's event concerns, for the feed and for mail."""
+"""The units that a year concerns: those that took part, those that can act, and those that are told of an event."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.officers.leadership import read_judge_version
-from services.reporting.projections.registry.members import read_registry
+from services.reporting.projections.registry.members import list_year_members, read_registry
 from services.reporting.projections.scoring.ranking import standings
+from services.reporting.projections.year.cycles import steps
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.registry import Frame, active_members
@@ -29,6 +30,12 @@ _RESULTS: Final = frozenset(
         b.CouncilVoted,
     )
 )
+
+
+def list_participants(read: ReadSnapshot, cycle: str, day: date) -> set[str]:
+    """Return a year's members on *day*, and the other units that took a step in it."""
+    took_part = (row["unit"] for row in read.rows(steps, cycle=cycle))
+    return {*list_year_members(read, cycle, day), *took_part}
 
 
 def list_active_members(read: ReadSnapshot, cycle: str, day: date) -> tuple[str, ...]:

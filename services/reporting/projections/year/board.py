@@ -15,7 +15,6 @@ from services.reporting.projections.pledge.pledges import drafts, is_continued, 
 from services.reporting.projections.pledge.pledges import results as target_results
 from services.reporting.projections.pledge.target_results import reported_values
 from services.reporting.projections.registry.members import (
-    list_year_members,
     read_joining_days,
     read_leaving_days,
 )
@@ -27,6 +26,7 @@ from services.reporting.projections.reports.report_queries import submitted_repo
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.scoring.scores import reports, teams
+from services.reporting.projections.year.audiences import list_participants
 from services.reporting.projections.year.cycles import cycles as cycle_rows
 from services.reporting.projections.year.cycles import (
     milestones,
@@ -120,7 +120,7 @@ def _load_cycle_records(read: ReadSnapshot, cycle: str, today: date) -> CycleRec
     year, rules = int(digits), cycle_regulation(read, cycle)
     organised = find_cluster_organisation(read, cluster, year, authority) or UNSAID
     done = _completed_steps(read, cycle)
-    codes = {*list_year_members(read, cycle, today), *(unit for unit, _ in done)}
+    codes = list_participants(read, cycle, today)
     reached = reached_milestones(read, cycle)
     is_closed = any(row["closed"] for row in read.rows(cycle_rows, cycle=cycle))
     joined = read_joining_days(read, cycle)

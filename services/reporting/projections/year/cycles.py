@@ -477,6 +477,8 @@ def conclusion_time(read: ReadSnapshot, cycle: str) -> str | None:
     # A continued pledge that all have signed is concluded again as soon as its year opens.
     if not times or not is_continued(row) or row["concluded"] != row["opened"]:
         times.append(row["concluded"])
+    elif first_conclusion := conclusion_time(read, Frame(cycle).before):
+        return first_conclusion
     return max(times)
 
 
