@@ -78,6 +78,9 @@ def cycle_stages(
         is_reached = any(name in milestones for name in stage.ended_by)
         is_passed = code == "pledge" and "ranking" in milestones
         has_ended = is_reached or (is_settled and (is_passed or code in _ENDED_BY_UNITS))
+        if code == "pledge" and "pledge-continued" in milestones and "rulebook" not in milestones:
+            # The pledge came with the opening of the year, for which nobody has done anything yet.
+            has_ended = False
         if code == "awards" and closed and not is_reached:
             # A year can close without a notice of the decisions, or without any proposal.
             is_reached = "award" in milestones

@@ -7,10 +7,7 @@ unmended, and Long Điền joins and signs later. The pledge continues into the 
 
 import pytest
 
-from services.tools.scenarios.format import read_scenario
-from tests.portal.support.open_desk import OpenDesk
-from tests.snapshots.texts import page_text
-from tests.support.paths import ROOT
+from tests.rules.troubled.written_years import site_on, text
 
 YEAR = "/nam/UBSL/K7/2025"
 NEXT = "/nam/UBSL/K7/2026"
@@ -18,15 +15,7 @@ NEXT = "/nam/UBSL/K7/2026"
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    scenario = read_scenario(ROOT / "tests/rules/troubled/communes.jsonl")
-    return OpenDesk(
-        tmp_path_factory.mktemp("communes"), lambda line: line is scenario.lines[-1], scenario
-    )
-
-
-async def text(site, address):
-    answer = await site.visitor().get(address)
-    return " ".join(page_text(answer.raise_for_status().text).split())
+    return site_on("communes", tmp_path_factory)
 
 
 async def api(site, route):

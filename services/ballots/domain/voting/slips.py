@@ -33,8 +33,10 @@ def current_slips(context: EventContext, questions: tuple[Question, ...]) -> dic
         for one in sorted(held, key=lambda one: one.is_in_progress)
     }
     running = {one.about for one in held if one.is_in_progress}
+    # A vacancy that arises after the last conference needs no slip until another is convened.
+    is_over = all(one.state == "closed" for one in context.cycle.conferences.values())
     for question in questions:
-        if question.about in running:
+        if question.about in running or (is_over and question.about in slips):
             continue
         for frame in context.election_years:
             if slip := _awaited_slip(context, agenda_item(context, question, frame)):

@@ -296,7 +296,7 @@ class Formatter:
         """Return the display name of an event's ``source``."""
         if not source or self._names is None:
             return NOTHING
-        return publisher_display_name(source, self._names, self.language)
+        return publisher_display_name(source, self._names, self.language, self._day)
 
     def format_date(self, raw: str | None) -> str:
         """Format a date, or the local date of a timestamp."""

@@ -102,16 +102,6 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     total = None if None in rewards else sum(filter(None, rewards))
     if total and len(rewards) > 1:
         amount += f"; tổng cộng {amount_with_words(total)}"
-    proposer = f"{data.cluster_name} và Hội đồng Thi đua - Khen thưởng"
-    if issuer == data.cluster_name:
-        held = proposing_conference(data, awards[0])
-        proposer = (
-            f"Hội nghị tại Biên bản {cite_minutes(data, held)}"
-            if held
-            else data.apply_cluster_terms("các đơn vị trong Cụm")
-        )
-    elif issuer:
-        proposer = signer_title_for_organisation(data.authority_name).in_full
     ended = (
         f"{data.unit_full_name(award.unit)}: {data.formatter.label('award state', award.state)} ({award.ended_by})"
         for award in awards
@@ -134,7 +124,7 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
         *decision_opening(
             data,
             f"Về việc tặng {title} năm {data.year_label}",
-            proposer,
+            _proposer(data, awards, issuer),
             issuer,
             awards[0].decision,
             awards[0].decided_on,
@@ -145,6 +135,7 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
             f"đã có thành tích xuất sắc trong phong trào thi đua năm {data.year_label}.",
             "Điều 1.",
         ),
+        *_replaced_awards(data, awards),
         *closing_articles(
             data,
             issuer,
@@ -157,6 +148,30 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
         *annex,
         *list_with_introduction(Paragraph("Thay đổi sau ngày ký:"), ended),
     )
+
+
+def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> str:
+    """Return who proposed a decision. The log has no proposal for an award that replaces another."""
+    if all(award.replaces for award in awards):
+        return data.details.line("nguoi-de-nghi", "Theo đề nghị của")
+    if not issuer:
+        return f"{data.cluster_name} và Hội đồng Thi đua - Khen thưởng"
+    if issuer != data.cluster_name:
+        return signer_title_for_organisation(data.authority_name).in_full
+    if held := proposing_conference(data, awards[0]):
+        return f"Hội nghị tại Biên bản {cite_minutes(data, held)}"
+    return data.apply_cluster_terms("các đơn vị trong Cụm")
+
+
+def _replaced_awards(data: DocumentData, awards: list[Award]) -> Iterator[Paragraph]:
+    replaced = {(award.unit, award.replaces) for award in awards}
+    for old in data.awards:
+        if (old.unit, old.award) in replaced:
+            title = data.formatter.title_or_office_name(old.award)
+            decision = data.formatter.format_decision(old.decision, old.decided_on)
+            yield Paragraph(
+                f"Hình thức khen thưởng này thay cho {title} đã tặng {data.unit_full_name(old.unit)} ({decision})."
+            )
 
 
 def _not_before_council(data: DocumentData, title: str) -> DocumentData:

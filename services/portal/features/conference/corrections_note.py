@@ -130,7 +130,7 @@ def _describe(data: DocumentData, cause: Replacement) -> str:
     office = (
         credited_office(data.read, data.authority, entry["kid"], cause.position) if entry else None
     )
-    author = office or data.formatter.source_name(cause.source)
+    author = office or data.as_of_date(cause.rx).formatter.source_name(cause.source)
     return f"Nội dung do {author} đính chính {format_date(cause.rx)}."
 
 

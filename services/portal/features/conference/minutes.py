@@ -245,7 +245,8 @@ def _awards_agenda_item(
         blocks += describe_ballot(data, ballot)
         chosen.setdefault(ballot.about, []).extend(winners(ballot))
     agreed: dict[str, list[str]] = {}
-    for award in data.proposed_awards:
+    # The order of the proposals stays when a later ranking exchanges two units.
+    for award in sorted(data.proposed_awards, key=lambda one: one.proposal_position or 0):
         if award.ballot is None and (award.proposal_position or 0) in entries:
             agreed.setdefault(award.award, []).append(award.unit)
     for title, units in agreed.items():

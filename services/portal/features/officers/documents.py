@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import BulletList, Paragraph
 from services.portal.core.documents.body import assemble_document
-from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signatures import authority_signature_blocks
@@ -55,13 +54,17 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
 
 
 def _officers_to_recognise(data: DocumentData) -> list[OfficerStep]:
-    """Return those whom the authority has recognised, even if they left afterwards, and those whom it still can."""
-    today = read_officers(data.read, data.cycle)
-    days = [to_day(step.on) for step in today.history if step.on]
-    named = read_officers(data.read, data.cycle, max(days, default=None))
-    return [
-        officer
-        for office in ("chair", "deputy")
-        for officer in named.holders(office)
-        if officer.status == "recognised" or officer in today.holders(office)
-    ]
+    """Return the officers, and those who left after their recognition, unless a later appointment calls for a new decision."""
+    officers = read_officers(data.read, data.cycle)
+    holders = [*officers.holders("chair"), *officers.holders("deputy")]
+    appointments = (
+        step for step in officers.history if step.status not in {"recognised", "refused"}
+    )
+    last_appointment = max((step.position for step in appointments), default=0)
+    newest = {(step.office, step.unit): step for step in officers.history}
+    named = (
+        step
+        for step in newest.values()
+        if step in holders or (step.status == "recognised" and step.position > last_appointment)
+    )
+    return sorted(named, key=lambda step: step.office)

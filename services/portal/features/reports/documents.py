@@ -29,7 +29,7 @@ from services.portal.features.reports.figures import (
     figure_name,
 )
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
-from services.reporting.projections.pledge.target_results import carried_over
+from services.reporting.projections.pledge.target_results import carried_over, declining_units
 from services.reporting.projections.reports.report_queries import find_report, submitted_reports
 from thidua.contracts.base import format_points
 from thidua.deciding._pledge import target_applies
@@ -143,7 +143,7 @@ def _format_result(data: DocumentData, target: PledgeTarget, value: str, counted
 def target_results(data: DocumentData, until: date, report_kind: str = "yearly") -> list[Block]:
     """Return the table of the unit's targets and its results up to a day, or nothing if it has no targets."""
     agreed = find_pledge(data.read, data.cycle)
-    if agreed is None or not agreed.targets:
+    if agreed is None or not agreed.targets or data.about in declining_units(data.read, data.cycle):
         return []
     values = values_until(data, until, report_kind)
     rows = []

@@ -15,8 +15,10 @@ from services.reporting.projections.pledge.pledge_queries import find_pledge, me
 from services.reporting.projections.pledge.target_results import (
     ReportedValue,
     carried_over,
+    declining_units,
     reported_values,
 )
+from thidua.deciding._pledge import target_applies
 from thidua.excel.wording import comparable
 
 if TYPE_CHECKING:
@@ -180,7 +182,7 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
         )
         return [_format_number(data, now), *comparison]
 
-    expected = (figure.target and figure.target.of) or data.units
+    expected = _expected_units(data, figure)
     rows = []
     for number, unit in enumerate(
         data.sort_as_listed({*expected, *figure.values, *figure.previous}), 1
@@ -217,8 +219,15 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
     return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
 
 
+def _expected_units(data: DocumentData, figure: ReportedFigure) -> set[str]:
+    if figure.target is None:
+        return set(data.units)
+    bound = {unit for unit in data.units if target_applies(figure.target.of, unit)}
+    return bound - declining_units(data.read, data.cycle)
+
+
 def _verdict_table(data: DocumentData, figure: ReportedFigure) -> Table:
-    expected = (figure.target and figure.target.of) or data.units
+    expected = _expected_units(data, figure)
     verdicts = {unit: data.formatter.pass_or_fail(value) for unit, value in figure.values.items()}
     rows = tuple(
         (f"{number}", data.unit_full_name(unit), verdicts.get(unit, "Chưa báo cáo"))

@@ -229,8 +229,8 @@ class Officers:
         return [step for step in named if step.office == office and step.status != "refused"]
 
 
-def read_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> Officers:
-    """Return the chair and deputies that were named for a cycle, without those that had departed by *day* or the last log entry."""
+def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
+    """Return the chair and deputies that were named for a cycle, without those that have departed."""
     frame = read_officers_as_cycle_state(read, cycle)
     registry = read_registry(read, cycle)
     leadership = registry.organised(frame.cluster, frame.year).leadership
@@ -238,7 +238,7 @@ def read_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> Of
         _with_display_status(step, leadership) for step in _read_officer_status_changes(read, cycle)
     ]
     newest = {(step.office, step.unit): step for step in history}
-    seats = named_seats(registry, frame, day or snapshot_day(read))
+    seats = named_seats(registry, frame, snapshot_day(read))
     named = [newest[seat.office, seat.officer.unit] for seat in seats if not seat.has_departed]
     latest = {step.office: step for step in named}
     deputies = [step for step in named if step.office == "deputy"]

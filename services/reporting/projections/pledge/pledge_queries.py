@@ -7,7 +7,7 @@ from decimal import Decimal
 from math import inf
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projections.log.entries import last_arrival_time
+from services.reporting.projections.log.entries import last_arrival_time, snapshot_day
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.pledge.in_force import current_draft
 from services.reporting.projections.pledge.pledge_terms import Term, find_pledge_year_range
@@ -22,6 +22,7 @@ from services.reporting.projections.pledge.pledges import (
 from services.reporting.projections.pledge.target_results import carried_over, reported_values
 from services.reporting.projections.registry.members import list_year_members
 from services.reporting.projections.rulebook.rules import days_late
+from services.reporting.projections.year.audiences import list_participants
 from services.reporting.projections.year.cycles import conclusion_time, pledge_answer_times
 from thidua.clock import local_day
 from thidua.contracts._pass_fail import is_pass_fail
@@ -191,6 +192,8 @@ def _read_signatures(
     if members and (now := last_arrival_time(read)):
         # A unit that joined after the opening may sign too.
         parties.update(list_year_members(read, cycle, local_day(now)))
+    if any(map(is_continued, read.rows(pledges, cycle=cycle))):
+        parties &= list_participants(read, cycle, snapshot_day(read))
     empty_fields = (None,) * 6
     return [
         responses.get(unit) or Signature(unit, "open", *empty_fields) for unit in sorted(parties)

@@ -10,6 +10,7 @@ from services.reporting.projections.pledge.in_force import current_draft
 from services.reporting.projections.pledge.pledge_terms import find_pledge_year_range
 from services.reporting.projections.pledge.pledges import results
 from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.year.cycles import steps
 from thidua.clock import local_day, parse_instant
 from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail_limit
 from thidua.contracts._subject import parse_subject
@@ -50,6 +51,8 @@ def reported_values(
     targets = _drafted_targets(read, cycle)
     given = [one for one in (*replaced, *latest_results(read, cycle)) if one.code in targets]
     given += _report_figures(read, cycle, report_kind)
+    declined = declining_units(read, cycle)
+    given = [one for one in given if one.code not in targets or one.unit not in declined]
     # The day comes first, because a correction moves a report in the log but keeps its date.
     given.sort(key=lambda one: (one.given_on, one.position, one.code))
     return {
@@ -57,6 +60,12 @@ def reported_values(
         for one in given
         if one.as_of <= until and (one.code not in targets or _answers(targets[one.code], one))
     }
+
+
+def declining_units(read: ReadSnapshot, cycle: str) -> set[str]:
+    """Return the units that declined the pledge, and so have none of its targets."""
+    answers = (row for row in read.rows(steps, cycle=cycle) if row["step"] == "pledge")
+    return {row["unit"] for row in answers if not row["said"]["signed"]}
 
 
 def carried_over(read: ReadSnapshot, cycle: str, target: str) -> dict[str, Decimal]:

@@ -255,7 +255,8 @@ class Ranking:
     One version of a cycle's ranking. *newest* is false if a later version supersedes it.
 
     *reopened* is when the authority reopened scoring after this version. *change_reason* says why scoring was
-    reopened or this version replaced, and *changed_at* is the log position of that entry.
+    reopened or this version replaced, and *changed_at* is the log position of that entry. *approved_by* is the
+    conference that approved it, or ``None`` if none did.
     """
 
     cycle: str
@@ -273,6 +274,7 @@ class Ranking:
     change_reason: str | None = None
     changed_at: int | None = None
     contested: bool = False
+    approved_by: str | None = field(default=None, kw_only=True)
     """Whether a unit disputes something that was recorded on its behalf, and has no answer yet."""
     outdated: bool = False
     """Whether this version was replaced, scoring was reopened, or the facts now give a different ranking."""
@@ -304,6 +306,7 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         rulebook=head["rulebook"],
         rx=head["rx"],
         accepted=_time_of_act(read, cycle, head["accepted_by"], head["accepted"]),
+        approved_by=head["approved_by"],
         approved=_time_of_act(read, cycle, head["approved_by"], head["approved"]),
         left_out=head["left_out"],
         left_out_reasons=head["left_out_reasons"] or {},

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.officers.leadership import read_judge_version
@@ -10,11 +11,9 @@ from services.reporting.projections.scoring.ranking import standings
 from services.reporting.projections.year.cycles import steps
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.deciding.registry import Frame, active_members
+from thidua.deciding.registry import Frame, active_members, members_since
 
 if TYPE_CHECKING:
-    from datetime import date
-
     from services.reporting.snapshot import ReadSnapshot
 
 _RESULTS: Final = frozenset(
@@ -34,7 +33,10 @@ _RESULTS: Final = frozenset(
 
 def list_participants(read: ReadSnapshot, cycle: str, day: date) -> set[str]:
     """Return a year's members on *day*, and the other units that took a step in it."""
-    took_part = (row["unit"] for row in read.rows(steps, cycle=cycle))
+    ever = members_since(read_registry(read, cycle), Frame(cycle), date.min)
+    # A pledge is often signed, or continued, before its year begins, and a signatory may leave in between.
+    rows = read.rows(steps, cycle=cycle)
+    took_part = (row["unit"] for row in rows if row["step"] != "pledge" or row["unit"] in ever)
     return {*list_year_members(read, cycle, day), *took_part}
 
 
