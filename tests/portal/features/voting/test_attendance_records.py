@@ -186,7 +186,7 @@ async def test_a_resumed_conference_keeps_the_attendance_of_its_first_sitting(tm
     path = f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/{CONFERENCE}"
     vote, minutes = await fetch(story, tmp_path, data_of("co-bo"), path)
     assert vote["conference"]["absent"] == [SEVENTH]
-    assert "Hà Giang rời hội nghị" in minutes
+    assert "Hà Giang vắng mặt" in minutes
 
 
 async def test_a_list_entered_afterwards_from_paper_corrects_the_record(tmp_path):
