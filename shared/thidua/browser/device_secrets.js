@@ -5,6 +5,9 @@
  * deleting the record leaves nothing from which to derive it again.
  */
 
+/** Each voting code has its own record, so making a new one cannot lose the one that the log has. */
+export const credentialRecordId = (credential) => `credential ${credential}`;
+
 /** Encrypt a JSON value, and return an object for a record of the store "ballots". */
 export async function wrapSecret(value) {
   const key = await crypto.subtle.generateKey({ name: "AES-GCM", length: 256 }, false, ["encrypt", "decrypt"]);

@@ -60,6 +60,9 @@ def test_one_press_registers_and_a_press_during_encryption_casts_the_vote(page, 
         page.locator("#q0-1").click()
         expect(page.locator("#status")).to_have_text("Đơn vị chưa bỏ phiếu.")
         legible(page, tmp_path / "2.png")
+        expect(page.locator("#elsewhere")).to_be_hidden()
+        page.locator("#made-title").click()
+        expect(page.get_by_text(code)).to_be_visible()
         page.evaluate(HELD_WORKER)
         page.locator("#questions [type=submit]").click()
         expect(page.locator("#confirm :is(input, code, .result):visible")).to_have_count(0)
@@ -113,6 +116,7 @@ def test_another_device_takes_the_written_code_and_shows_only_the_chosen_languag
     with desk(QUESTIONS, authority="Ministry", cluster="North") as house:
         house.setup["roll"][0]["name"] = "Lao Cai"
         sign_in(page, house, "&lang=en")
+        expect(page.locator("#elsewhere")).to_be_visible()
         page.locator("#questions [type=submit]").click()
         page.locator("#code").fill(house.held.texts[0])
         expect(page.locator("#key")).to_be_hidden()

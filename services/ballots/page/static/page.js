@@ -111,10 +111,21 @@ async function showBallot(setup, voter) {
     refuse(UNREGISTERED);
   } else {
     const stored = voter && (await keptFor(voter));
+    if (voter !== null) showWhereCodeIs(stored.code);
     setUpQuestions(setup, casting(setup, new Encrypting(), fetchSetup, check, { voter, keptCode: stored?.code }));
     if (voter?.votes === 0) say("Đơn vị chưa bỏ phiếu.", "Your unit has not voted yet.");
     showStart();
   }
+}
+
+/** Say before she chooses that this device lacks the voting code, or else offer the code for another device. */
+function showWhereCodeIs(code) {
+  if (code === undefined) {
+    at("elsewhere").hidden = false;
+    return;
+  }
+  at("made-code").textContent = code;
+  at("choose").append(at("made"));
 }
 
 function setUpQuestions(setup, confirm) {

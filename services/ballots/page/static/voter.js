@@ -1,11 +1,8 @@
 /** Who votes on this device, and the voting codes that it keeps for her. */
 
-import { unwrapSecret, wrapSecret } from "./device_secrets.js";
+import { credentialRecordId as recordId, unwrapSecret, wrapSecret } from "./device_secrets.js";
 import { allOpenAmong } from "./keys.js";
 import { keep, kept, renew } from "./store.js";
-
-// Each code has its own record, so making a new one cannot lose the one that the log has.
-const recordId = (credential) => `credential ${credential}`;
 
 /** Store a voting code. Call this before its credential is registered. */
 export const keepCode = async ({ credential, code }) => keep("ballots", { id: recordId(credential), code: await wrapSecret(code) });
