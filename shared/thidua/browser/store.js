@@ -16,6 +16,7 @@ const STORES = {
   thidua: { keys: ["root", "kid"], open: "root", outbox: "id" },
   "thidua-receipts": { receipts: "id" },
   "thidua-ballots": { ballots: "id" },
+  "thidua-logs": { logs: "id" },
 };
 
 let opened = {};
@@ -63,12 +64,31 @@ async function inTransaction(store, mode, work) {
 
 export const kept = (store, key) => inTransaction(store, "readonly", (all) => all.get(key));
 export const everything = (store) => inTransaction(store, "readonly", (all) => all.getAll());
-/** Insert or replace a record. */
-export function keep(store, record) {
+
+function persistSecrets(store) {
   // Browsers may evict a site's storage unless it is persistent. Firefox asks the user, so do not wait for the answer.
   if (store === "keys" || store === "ballots") navigator.storage?.persist?.().catch(() => {});
+}
+
+/** Insert or replace a record. */
+export function keep(store, record) {
+  persistSecrets(store);
   return inTransaction(store, "readwrite", (all) => all.put(record));
 }
+
+/** Atomically store a record if `isExpected` accepts what is stored under its id, and return whether it did. */
+export async function keepIf(store, record, isExpected) {
+  persistSecrets(store);
+  const previous = await inTransaction(store, "readwrite", (all) => {
+    const asked = all.get(record.id);
+    asked.onsuccess = () => {
+      if (isExpected(asked.result)) all.put(record);
+    };
+    return asked;
+  });
+  return isExpected(previous);
+}
+
 /** Atomically replace a record with the result of `change`, unless that result is falsy. */
 export const renew = (store, key, change) =>
   inTransaction(store, "readwrite", (all) => {

@@ -207,6 +207,8 @@ class Hall:
         for phone in self.trustees:
             phone.reach("confirm")
         self.phones["BB"].reload_at("[data-stage=confirm]")
+        for phone in self.trustees:
+            phone.page.locator("[data-own-fingerprint] summary").first.click()
         shown = [
             phone.page.locator("[data-fill=fingerprint]").first.inner_text()
             for phone in self.trustees

@@ -90,6 +90,14 @@ class SecretProgress:
     def trustees(self) -> list[str]:
         return self._trustees_not_in(())
 
+    def share_certificates(self, office: str) -> list[str]:
+        """Return the hashes that identify an office's shares, once it has taken them all."""
+        keys = self.election.keys
+        owners = [seat.owner for seat in keys.seats if seat.source.rpartition("/")[2] == office]
+        if not all(owner in keys.committed for owner in owners):
+            return []
+        return [keys.committed[owner].certificate for owner in owners]
+
     @property
     def awaited_trustees(self) -> list[str]:
         election = self.election

@@ -19,6 +19,7 @@ from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.secret_ballots import KeyShareDestroyed
 from thidua.refusals import Code
+from thidua.voting.setup import label
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
@@ -73,6 +74,9 @@ class _TrusteePage(DeskPages):
             members = desk.ledger.members(cycle, local_day(desk.now))
             offices = (parse_subject(cycle).authority, *members)
             names = {office: formatter.name(office) for office in offices}
+            # A label whose name and code do not belong together is shown as it is.
+            for unit in members:
+                names[label(unit, formatter.full_name(unit))] = names[unit]
             names[election.about] = formatter.title_or_office_name(election.about)
             return self.render_page(
                 "trustee.html",

@@ -63,6 +63,27 @@ class Ceremony(OpenDesk):
         answer = httpx.post(self.url("/v1/events"), content=jws, timeout=PATIENCE)
         assert answer.is_success, answer.text
 
+    def pad(self, size):
+        """Lengthen the log to *size* entries. Call this before the server starts."""
+        unit = self.publisher("LCA")
+        unit.heads["units"] = self.door.head(unit.kid, "units")
+        kind = "thidua.units.delegate-appointed.v1"
+        data = {
+            "unit": "LCA",
+            "delegate": "dai-dien",
+            "role_vi": "Phó Giám đốc",
+            "commitment": "ab" * 32,
+            "valid_from": "2020-01-01",
+        }
+        # The repeats are refused, which is the cheapest way to a long, valid log.
+        for _ in range(size - len(self.door.raw)):
+            jws = unit.sign(kind, "BVHTTDL", data, time=self.now)
+            self.door.send(jws, arrival=self.now)
+            unit.entered(kind, jws)
+        self._archive_and_project()
+        self.start = len(self.door.raw)
+        return self
+
     @property
     def ballot(self):
         entries = [

@@ -27,7 +27,7 @@ SECRETS = """async () => {
 }"""
 STORED = """async () => {
   const { everything } = await import("/ban-lam-viec/tep/store.js");
-  const records = await Promise.all(["ballots", "outbox", "receipts"].map(everything));
+  const records = await Promise.all(["ballots", "outbox", "receipts", "logs"].map(everything));
   return JSON.stringify([records, localStorage, sessionStorage], (_, value) => {
     if (value instanceof CryptoKey) return `a key, extractable: ${value.extractable}`;
     if (value instanceof ArrayBuffer) return new TextDecoder().decode(value);
@@ -47,7 +47,7 @@ def test_a_share_outlasts_reloads_and_signing_out_stays_secret_and_is_destroyed(
 ):
     sent = []
     page.on("request", lambda request: sent.append(f"{request.url} {request.post_data}"))
-    page.set_viewport_size({"width": 390, "height": 800})
+    page.set_viewport_size({"width": 390, "height": 844})
     with Ceremony(tmp_path) as site:
         site.sign_in(page)
         press(page, "agree")
@@ -96,7 +96,7 @@ def test_a_share_outlasts_reloads_and_signing_out_stays_secret_and_is_destroyed(
         press(page, "destroy")
         reaches(page, "destroyed")
         assert OWNER in site.ballot.destroyed
-        assert "a key," not in page.evaluate(STORED)
+        assert not re.search("a key,|snapshot", page.evaluate(STORED))
         assert all(read_entry(1, raw).is_recorded for raw in site.door.raw[site.start :])
         page.close()
 

@@ -97,14 +97,18 @@ export class SecretBallots {
     this.#subject = subject;
   }
 
-  /** Apply a recorded entry; throws a Fault for one that an honest service would not have recorded. */
+  /**
+   * Apply a recorded entry, and return whether it belongs to one of these ballots.
+   *
+   * Throws a Fault for an entry that an honest service would not have recorded.
+   */
   apply({ event, hash }) {
     const name = /^thidua\.ballots\.([a-z-]+)\.v1$/.exec(event.type)?.[1];
-    if (event.subject !== this.#subject || name === undefined) return;
+    if (event.subject !== this.#subject || name === undefined) return false;
     const { ballot, keys_of: reused } = event.data;
     if (name !== "election-drafted") {
       this.#ballots.get(ballot)?.apply(name, event);
-      return;
+      return this.#ballots.has(ballot);
     }
     need(!this.#ballots.has(ballot), name, "one event", "a second one");
     const events = new BallotEvents(event, hash);
@@ -117,6 +121,7 @@ export class SecretBallots {
       need(JSON.stringify(events.places) === JSON.stringify(events.keys.places), "draft/trustees", "those of the reused keys", "others");
     }
     this.#ballots.set(ballot, events);
+    return true;
   }
 
   named(ballot) {

@@ -511,6 +511,63 @@ async function* readStoredCheckpoints(archive) {
   }
 }
 
+// ---- core/growing_tree.mjs
+// The Merkle tree of a growing log. It keeps the root of each full bundle, so that a new root costs few hashes.
+
+
+const HASH_BYTES = 32;
+
+class GrowingTree {
+  // `leaves` has all leaf hashes in one array of bytes, which a browser stores much faster than many small ones.
+  constructor(leaves = new Uint8Array(), bundleRoots = []) {
+    this.leaves = leaves;
+    this.bundleRoots = bundleRoots;
+  }
+
+  get size() {
+    return this.leaves.length / HASH_BYTES;
+  }
+
+  // Return a new tree that also has these entries.
+  async extendedBy(entries) {
+    const added = await Promise.all(entries.map(leafHash));
+    const tree = new GrowingTree(joinBytes([this.leaves, ...added]), [...this.bundleRoots]);
+    for (let index = this.bundleRoots.length; (index + 1) * WIDTH <= tree.size; index++) {
+      tree.bundleRoots.push(await tree.#hashBundle(index, WIDTH));
+    }
+    return tree;
+  }
+
+  // Return the root of the first `size` entries, in base64url.
+  async rootAt(size) {
+    const full = Math.floor(size / WIDTH);
+    const nodes = this.bundleRoots.slice(0, full);
+    if (size % WIDTH > 0) nodes.push(await this.#hashBundle(full, size % WIDTH));
+    return toBase64url(await treeHash(nodes));
+  }
+
+  // Return whether the tree's root covers each `{ position, raw }`.
+  async includes(entries) {
+    const bundles = new Set();
+    for (const { position, raw } of entries) {
+      if (!areEqual(await leafHash(raw), this.#leaf(position - 1))) return false;
+      bundles.add(Math.floor((position - 1) / WIDTH));
+    }
+    for (const [index, root] of this.bundleRoots.entries()) {
+      if (bundles.has(index) && !areEqual(await this.#hashBundle(index, WIDTH), root)) return false;
+    }
+    return true;
+  }
+
+  #leaf(index) {
+    return this.leaves.subarray(index * HASH_BYTES, (index + 1) * HASH_BYTES);
+  }
+
+  #hashBundle(index, length) {
+    return treeHash(Array.from({ length }, (_, offset) => this.#leaf(index * WIDTH + offset)));
+  }
+}
+
 // ---- core/jws.mjs
 // Strict JSON, and compact JSON Web Signatures.
 
@@ -811,9 +868,45 @@ async function parseKeyFingerprint(text) {
   return printed.replaceAll("-", "") === digits ? printed : null;
 }
 
+// ---- core/resumable_log.mjs
+// The checks of each entry, with a state that a browser can store. That state has no text of the offices' events.
+
+
+class ResumableLog extends Log {
+  // Publishers choose their ids freely, so only hashes of them are stored.
+  idHashes = new Set();
+
+  async verifyEntry(entry) {
+    const { position, refused, event } = entry;
+    const [idHash] = await Promise.all([hashOf(fromText(`${event.source}\0${event.id}`)), super.verifyEntry(entry)]);
+    if (refused) return;
+    if (this.idHashes.has(idHash)) throw new CheckFailure("V09", `id ${event.id} twice`, position);
+    this.idHashes.add(idHash);
+  }
+
+  register(kid, owner, alg, spki, use) {
+    super.register(kid, owner, alg, spki, use);
+    this.keys.get(kid).spki ??= spki;
+  }
+
+  snapshot() {
+    const { heads, idHashes, arrivals, opened, corrected, judges, last, genesisCount, root } = this;
+    const keys = new Map([...this.keys].map(([kid, key]) => [kid, { ...key, verify: null }]));
+    return { keys, heads, idHashes, arrivals, opened, corrected, judges, last, genesisCount, root };
+  }
+
+  resume(snapshot) {
+    Object.assign(this, snapshot);
+    for (const key of this.keys.values()) Object.assign(key, publicKey(key.alg, key.spki));
+  }
+}
+
 // ---- core/follower.mjs
 // The verification of a log while it grows, for a trustee's page: V01 to V03, and the checks of each entry.
 
+
+// Raise this when a check or the stored state changes, so that devices verify the log again.
+const SNAPSHOT_VERSION = 1;
 
 // Nothing here judges the rules again, so a key that the server gave itself in an office's name must be refused explicitly.
 function checkKeyIssuer({ position, kid, event: { type, source, data } }, knownKeys) {
@@ -825,14 +918,43 @@ function checkKeyIssuer({ position, kid, event: { type, source, data } }, knownK
 }
 
 class LogFollower {
-  leaves = [];
   // The size and root of the log as far as it is verified.
   seen = null;
+  latestArrival = "";
   failure = null;
+  #tree = new GrowingTree();
+  #keptEntries = [];
+  // The entries after `seen` that are not verified yet. They outlast a dropped request.
+  #downloaded = [];
 
-  // `onRecorded` receives each recorded entry once, after it was verified.
+  // `onRecorded` receives each recorded entry once, after it was verified, and returns whether a snapshot needs it.
   constructor({ archive, origin, root, onRecorded, onProgress }) {
-    Object.assign(this, { archive, onRecorded, onProgress, log: new Log(origin, root) });
+    Object.assign(this, { archive, onRecorded, onProgress, log: new ResumableLog(origin, root) });
+  }
+
+  // Return what `resume` needs. Call this only after a successful update.
+  snapshot() {
+    const { leaves, bundleRoots } = this.#tree;
+    return {
+      version: SNAPSHOT_VERSION,
+      leaves,
+      bundleRoots,
+      entries: this.#keptEntries,
+      checks: this.log.snapshot(),
+      latestArrival: this.latestArrival,
+    };
+  }
+
+  // Start from a snapshot. Rely on it only after an update, which compares its hashes with a signed checkpoint.
+  async resume({ version, leaves, bundleRoots, entries, checks, latestArrival }) {
+    if (version !== SNAPSHOT_VERSION) throw new Error("a snapshot of another version");
+    const tree = new GrowingTree(leaves, bundleRoots);
+    if (!(await tree.includes(entries))) throw new CheckFailure("V02", "a stored entry is not the log's");
+    this.log.resume(checks);
+    this.latestArrival = latestArrival;
+    for (const { position, raw } of entries) this.#deliver(await parseEntry(position, raw));
+    this.#tree = tree;
+    this.seen = { size: tree.size, root: await tree.rootAt(tree.size) };
   }
 
   // Verify the entries that are new. After an UnreadableError this can be called again; any other error is final.
@@ -849,7 +971,7 @@ class LogFollower {
   // Return whether the verified log starts with one that was seen earlier.
   async continues({ size, root }) {
     if (size === this.seen.size) return root === this.seen.root;
-    return size < this.seen.size && toBase64url(await treeHash(this.leaves, 0, size)) === root;
+    return size < this.seen.size && (await this.#tree.rootAt(size)) === root;
   }
 
   async readNewEntries() {
@@ -859,27 +981,42 @@ class LogFollower {
     if (head.origin !== log.origin || !(await isNoteSignedBy(head, this.key, "V03"))) throw new CheckFailure("V03", `not signed by ${log.origin}`);
     const seen = { size: head.size, root: toBase64url(head.root) };
     if (seen.root === this.seen?.root) return;
-    const known = this.leaves.length;
+    const known = this.#tree.size;
     if (head.size < known) throw new CheckFailure("V05", `the log went back from ${known} to ${head.size} entries`);
-    const entries = [];
-    while (known + entries.length < head.size) {
-      const next = known + entries.length;
-      const index = Math.floor(next / WIDTH);
-      const bundle = await readBundle(archive, index, Math.min(WIDTH, head.size - index * WIDTH));
-      entries.push(...bundle.slice(next % WIDTH));
-    }
-    const leaves = this.leaves.concat(await Promise.all(entries.map(leafHash)));
-    if (!areEqual(await treeHash(leaves), head.root)) throw new CheckFailure("V02", "another root than the signed one");
+    const entries = await this.#download(known, head.size);
+    const tree = await this.#tree.extendedBy(entries);
+    if ((await tree.rootAt(head.size)) !== seen.root) throw new CheckFailure("V02", "another root than the signed one");
     for (const [offset, raw] of entries.entries()) {
-      if (offset % WIDTH === WIDTH - 1) await this.onProgress(offset, entries.length);
+      if (offset % WIDTH === WIDTH - 1) await this.onProgress(entries.length + offset, 2 * entries.length);
       const entry = await parseEntry(known + offset + 1, raw);
       if (!entry.refused) checkKeyIssuer(entry, log.keys);
       await log.verifyEntry(entry);
-      if (entry.refused) continue;
-      this.onRecorded(entry);
+      if (!entry.refused) this.#deliver(entry);
     }
-    this.leaves = leaves;
+    this.#tree = tree;
     this.seen = seen;
+  }
+
+  // Return the entries after the first `known`, up to `size`. This is the first half of the progress.
+  async #download(known, size) {
+    const entries = this.#downloaded;
+    const count = size - known;
+    while (entries.length < count) {
+      if (count > WIDTH) await this.onProgress(entries.length, 2 * count);
+      const next = known + entries.length;
+      const index = Math.floor(next / WIDTH);
+      const bundle = await readBundle(this.archive, index, Math.min(WIDTH, size - index * WIDTH));
+      entries.push(...bundle.slice(next % WIDTH));
+    }
+    this.#downloaded = [];
+    return entries.slice(0, count);
+  }
+
+  #deliver(entry) {
+    if (entry.rx > this.latestArrival) this.latestArrival = entry.rx;
+    const isNeeded = this.onRecorded(entry);
+    // The bytes are copied, because storing a view would store its whole bundle.
+    if (isNeeded) this.#keptEntries.push({ position: entry.position, raw: new Uint8Array(entry.raw) });
   }
 }
 

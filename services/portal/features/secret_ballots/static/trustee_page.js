@@ -5,7 +5,8 @@ import { tellKey } from "./key_state.js";
 import { UnreadableError } from "./log_follower.js";
 import { sentences } from "./problems.js";
 import { FINGERPRINT_LENGTH } from "./trustee_seat.js";
-import { abandon, connect, requireSigner, SignedOut } from "./trustee_site.js";
+import { connect, requireSigner, SignedOut } from "./trustee_site.js";
+import { keepAwake } from "./wake_lock.js";
 
 const EVERY_MS = 1000;
 const page = document.getElementById("trustee");
@@ -14,14 +15,20 @@ const words = JSON.parse(page.dataset.words);
 const names = new Map(Object.entries(JSON.parse(page.dataset.names)));
 const working = document.getElementById("working");
 
-/** The names are the server's word, so each keeps the code that this device verified. */
-function nameOf(code) {
-  if (!names.has(code)) return code;
-  return `${names.get(code)} (${code})`;
-}
-
+const nameOf = (code) => names.get(code) ?? code;
 const inGroups = (hash) => hash.slice(0, FINGERPRINT_LENGTH).match(/.{4}/g).join(" ");
-const holders = (places) => places.map(({ source, owner }) => `${nameOf(source.split("/")[2])} – ${words.share} ${owner}`).join(", ");
+const officeAt = ({ source }) => source.split("/")[2];
+
+/** Name the offices at these places, each once. */
+function holders(places) {
+  const offices = places.map(officeAt);
+  const describe = (office) => {
+    const count = offices.filter((other) => other === office).length;
+    if (count === 1) return nameOf(office);
+    return `${nameOf(office)} (${count} ${words.shares})`;
+  };
+  return [...new Set(offices)].map(describe).join(", ");
+}
 
 async function onProgress(done, total) {
   working.hidden = false;
@@ -30,7 +37,7 @@ async function onProgress(done, total) {
   if (!document.hidden) await new Promise((resolve) => setTimeout(resolve));
 }
 
-const withSeat = connect({ subject, ballot, onProgress });
+const { withSeat, abandon } = connect({ subject, ballot, onProgress });
 
 function fill(card, name, text) {
   for (const node of card.querySelectorAll(`[data-fill=${name}]`)) {
@@ -40,13 +47,33 @@ function fill(card, name, text) {
   }
 }
 
+/** Show the slip's nominees, and what a voter may answer. */
+function showQuestions(card, questions, about) {
+  const list = card.querySelector("[data-questions]");
+  if (list.childElementCount > 0) return;
+  const choices = ({ answers, most }) => `${answers.join("; ")} (${words.most} ${most})`;
+  const [first] = questions;
+  let lines = questions.map((question) => `${nameOf(question.text)}: ${choices(question)}`);
+  let answers = "";
+  if (questions.length === 1 && first.text === about) {
+    lines = first.answers.map(nameOf);
+    answers = `${words.most} ${first.most}`;
+  } else if (questions.every((question) => choices(question) === choices(first))) {
+    lines = questions.map(({ text }) => nameOf(text));
+    answers = choices(first);
+  }
+  list.append(...lines.map((textContent) => Object.assign(document.createElement("li"), { textContent })));
+  fill(card, "answers", answers);
+}
+
 /** Show what she confirms, from the election and the draft that the fingerprint covers. */
 function showElection(card, { questions, rule, bound, fingerprint }, { places, drafter }) {
-  const describe = ({ text, answers, most }) => `${nameOf(text)}: ${answers.join("; ")} (${words.most} ${most})`;
   const groups = places.filter(({ index }) => index === 1);
   fill(card, "about", nameOf(bound.x_about));
-  const list = card.querySelector("[data-questions]");
-  if (list.childElementCount === 0) list.append(...questions.map((one) => Object.assign(document.createElement("li"), { textContent: describe(one) })));
+  showQuestions(card, questions, bound.x_about);
+  // The names are the server's word, so the codes that this device verified stay within reach.
+  const codes = new Set([bound.x_about, ...bound.x_roll, ...places.map(officeAt)]);
+  fill(card, "codes", [...codes].map((code) => `${nameOf(code)} = ${code}`).join("; "));
   fill(card, "drafter", nameOf(drafter));
   fill(card, "rule", `${words[rule.op]} ${rule.num}/${rule.den} ${words[rule.base]}`);
   fill(card, "roll", bound.x_roll.map(nameOf).join(", "));
@@ -59,6 +86,8 @@ function showElection(card, { questions, rule, bound, fingerprint }, { places, d
 function showStage(card, stage) {
   card.dataset.stage = stage;
   for (const part of card.querySelectorAll("[data-stages]")) part.hidden = !part.dataset.stages.split(" ").includes(stage);
+  // Each round of the key waits for every trustee's device.
+  keepAwake(page.querySelector("[data-stage=keys]") !== null);
 }
 
 async function advance(card, seat) {
@@ -100,6 +129,13 @@ async function run(card, work) {
   working.hidden = true;
 }
 
+/** Wait while the page is hidden, unless the other trustees need this one for the key's rounds. */
+async function untilNeeded(card) {
+  while (document.hidden && card.dataset.stage !== "keys") {
+    await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
+  }
+}
+
 /** Follow the log. A refusal is overtaken if the ballot ends, as when another trustee's decryption came first. */
 async function follow(card) {
   while (card.dataset.stage !== "unsafe") {
@@ -111,6 +147,7 @@ async function follow(card) {
       if (!pressed || card.dataset.stage !== stage) fill(card, "problem", "");
     });
     await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
+    await untilNeeded(card);
   }
 }
 
@@ -129,6 +166,8 @@ const ACTIONS = {
 async function press(card, form) {
   const button = form.querySelector("button");
   button.disabled = true;
+  // Safari may grant the first wake lock only in answer to a press.
+  if (form.name === "agree") keepAwake(true);
   // The reason why a press failed stays until the next one.
   card.dataset.pressed = form.name;
   fill(card, "problem", "");
@@ -148,7 +187,7 @@ for (const card of page.querySelectorAll("[data-owner]")) {
     press(card, event.target);
   });
   card.querySelector("[data-abandon]").addEventListener("click", async () => {
-    await abandon(subject, keys, Number(card.dataset.owner));
+    await abandon(keys, Number(card.dataset.owner));
     showStage(card, "abandoned");
   });
   follow(card);

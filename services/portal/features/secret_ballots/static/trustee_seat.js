@@ -2,7 +2,7 @@
  * One trustee's seat on this device: her secrets, and the journal that limits what she does with them.
  *
  * It is the twin of thidua.custody.trustee and key_ceremony. Whatever a later step relies on is stored before that step, so a reload
- * repeats the same text. The caller holds a lock across tabs from `Seat.open` until it drops the seat.
+ * repeats the same text. A step throws Overtaken, before it sends anything new, if another tab has changed the seat.
  */
 
 import { unwrapSecret, wrapSecret } from "./device_secrets.js";
@@ -12,19 +12,10 @@ import { checkFixed, ROUNDS } from "./key_checks.js";
 import { drawParty, keyConfirmation, partialDecryption, passedDrill, publicTexts, receiveShares, sealedShares } from "./key_messages.js";
 import { powerOfG } from "./proofs.js";
 import { recount } from "./recount.js";
-import { keep, kept, renew } from "./store.js";
+import { recordId, replaceRecord, WITHOUT_SECRETS } from "./seat_records.js";
 
 export const FINGERPRINT_LENGTH = 16;
 const ROUND_EVENTS = ["trustee-committed", "trustee-published", "trustee-shares-sealed", "trustee-key-confirmed"];
-
-const recordId = (root, subject, uuid, owner) => `trustee ${root} ${subject} ${uuid} ${owner}`;
-/** Deleting these deletes the seed, the coefficients, the share and their wrapping keys. The journal stays. */
-const WITHOUT_SECRETS = { party: null, share: null, isDestroyed: true };
-
-/** Delete a seat's secrets without reading the log, which may be one that the device no longer accepts. */
-export function abandonSeat(root, subject, uuid, owner) {
-  return renew("ballots", recordId(root, subject, uuid, owner), (record) => ({ ...record, ...WITHOUT_SECRETS }));
-}
 
 export class Seat {
   #record;
@@ -33,7 +24,8 @@ export class Seat {
   /**
    * Return the seat with the number `owner`; throws a Fault if the log does not continue the one that it saw before.
    *
-   * `site` is `{ root, log, ballots, send, onProgress }`, where `send(name, data, id)` resolves once the event is recorded.
+   * `site` is `{ root, log, ballots, records, storeLog, send, onProgress }`, where `send(name, data, id)` resolves
+   * once the event is recorded.
    */
   static async open(site, ballot, owner) {
     const seat = new Seat();
@@ -41,7 +33,7 @@ export class Seat {
     seat.ballot = ballot;
     seat.place = ballot.places[owner - 1];
     const id = recordId(site.root, ballot.subject, ballot.keys.draft.uuid, owner);
-    seat.#record = (await kept("ballots", id)) ?? { id };
+    seat.#record = site.records.find((record) => record.id === id) ?? { id };
     const { drafted, seen } = seat.#record;
     if (seen === undefined || seat.isDestroyed) return seat;
     need(await site.log.continues(seen), "history", `the log of ${seen.size} entries that this device saw`, "another");
@@ -57,6 +49,7 @@ export class Seat {
   async advance() {
     const { ballot } = this;
     const { owner } = this.place;
+    await this.#site.storeLog();
     if (this.isDestroyed) return this.#reportDestruction();
     if (!this.#record.party) return { stage: this.#stageWithoutSecrets() };
     if (ballot.isFinished && this.#site.ballots.unfinishedWith(ballot.keys).length > 0) return { stage: "reused" };
@@ -212,7 +205,7 @@ export class Seat {
 
   async #store(change) {
     const record = { ...this.#record, ...change, seen: this.#site.log.seen };
-    await keep("ballots", record);
+    await replaceRecord(this.#record, record);
     this.#record = record;
   }
 }

@@ -1,13 +1,13 @@
 /** A trustee's connection to the site: the log, which this device verifies, and the door. */
 
-import { SecretBallots } from "./ballot_events.js";
 import { officeOf, openStoredKey } from "./keys.js";
-import { LogFollower, UnreadableError } from "./log_follower.js";
+import { UnreadableError } from "./log_follower.js";
+import { abandonSeat, areSame, Overtaken, seatRecords } from "./seat_records.js";
 import { signAndSend } from "./sending.js";
 import { office, origin, root, signInAgain } from "./signed_in.js";
-import { abandonSeat, Seat } from "./trustee_seat.js";
+import { Seat } from "./trustee_seat.js";
+import { VerifiedYear } from "./verified_year.js";
 
-const LOCK = "thidua/trustee";
 const TIMEOUT_MS = 60_000;
 
 /** Nobody who may sign for this office is signed in. As after any UnreadableError, the work can be tried again. */
@@ -39,27 +39,49 @@ export async function requireSigner() {
   return signer;
 }
 
-export const abandon = (subject, uuid, owner) => navigator.locks.request(LOCK, () => abandonSeat(root, subject, uuid, owner));
-
-/** Return a function that runs `work` on a seat of the ballot, with the newest verified log and no other tab at work. */
+/** Return `{ withSeat, abandon }`. `withSeat(owner, work)` runs `work` on a seat, with the newest verified log. */
 export function connect({ subject, ballot, onProgress }) {
-  const ballots = new SecretBallots(subject);
-  let latest = "";
-  const onRecorded = (entry) => {
-    ballots.apply(entry);
-    if (entry.rx > latest) latest = entry.rx;
-  };
-  const log = new LogFollower({ archive, origin, root, onRecorded, onProgress });
+  const year = new VerifiedYear({ archive, origin, root, subject, onProgress });
+  let queue = Promise.resolve();
 
   async function send(name, data, id) {
-    const event = { id, type: `thidua.ballots.${name}.v1`, subject, seen: log.seen, data };
+    const event = { id, type: `thidua.ballots.${name}.v1`, subject, seen: year.log.seen, data };
     // A sandbox takes its time from the events.
-    if (origin.startsWith("sandbox/")) event.time = latest;
+    if (origin.startsWith("sandbox/")) event.time = year.log.latestArrival;
     await signAndSend({ door: "", origin, event }, await requireSigner());
   }
 
-  return (owner, work) => navigator.locks.request(LOCK, async () => {
-    await log.update();
-    return work(await Seat.open({ root, log, ballots, send, onProgress }, ballots.named(ballot), owner));
-  });
+  async function openSeat(owner) {
+    const records = await seatRecords(root, subject);
+    await year.update();
+    // A journal that changed meanwhile may be ahead of this log or behind it, and either would look like a forgery.
+    if (!areSame(records, await seatRecords(root, subject))) throw new Overtaken();
+    const { log, ballots } = year;
+    const storeLog = () => year.store();
+    return Seat.open({ root, log, ballots, records, storeLog, send, onProgress }, ballots.named(ballot), owner);
+  }
+
+  async function workOn(owner, work) {
+    try {
+      await work(await openSeat(owner));
+    } catch (error) {
+      if (!(error instanceof Overtaken)) throw error;
+      await workOn(owner, work);
+    }
+  }
+
+  /** The seats of this page share one log, so they take turns. */
+  function withSeat(owner, work) {
+    const turn = queue.then(() => workOn(owner, work));
+    // The caller handles the error.
+    queue = turn.catch(() => {});
+    return turn;
+  }
+
+  async function abandon(uuid, owner) {
+    await abandonSeat(root, subject, uuid, owner);
+    await year.forget();
+  }
+
+  return { withSeat, abandon };
 }
