@@ -132,6 +132,8 @@ def credential(
             "đã mở bỏ phiếu, danh sách không thay đổi được",
             "the ballot is open and its voter roll is frozen",
         )
+    if secret_ballot.fixed is not None:
+        check_fixed(secret_ballot, log.ballots.keys_for(secret_ballot))
     with at_desk(settings, secret_ballot) as desk:
         is_new = desk.record.registration is None
         passphrase = ask_passphrase(settings, desk.folder, passphrase_file, new=is_new)

@@ -45,7 +45,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.custody.key_ceremony import OtherKeysError, drilled, next_step
 from thidua.custody.key_store import forget_in_store
 from thidua.custody.record import OtherElectionError
-from thidua.custody.recount import check_fixed, recount
+from thidua.custody.recount import Counted, check_fixed, recount
 from thidua.errors import RejectError
 from thidua.voting.canonical import hex_hash
 from thidua.voting.tally import read_partial_decryption
@@ -320,6 +320,7 @@ def decrypt(
             return
         counted = recount(seat.told, seat.keys)
         seat.note()
+        _note_box(counted)
         passphrase = ask_passphrase(seat.settings, seat.desk.folder, passphrase_file, new=False)
         text = seat.desk.decrypt(counted.election, counted.tally, passphrase, secrets.randbelow)
         owner, published = seat.place.owner, seat.told.decryptions
@@ -398,6 +399,14 @@ def destroy(
             if seat.settings.uses_key_store:
                 forget_in_store(store_name(seat.settings, seat.desk.folder))
         finish(item, as_json=as_json, owner=seat.place.owner)
+
+
+def _note_box(counted: Counted) -> None:
+    """Print what the trustees compare before they decrypt, as their page shows it."""
+    voters = ", ".join(counted.ballots)
+    code = hex_hash(counted.tally.text)[:MIN_FINGERPRINT_LENGTH]
+    note(concat(both("Các đơn vị đã bỏ phiếu", "units that voted"), f"\t{voters}"))
+    note(concat(both("Mã của hòm phiếu", "the box's code"), f"\t{code}"))
 
 
 def _format_trustee_numbers(owners: tuple[int, ...]) -> str:

@@ -114,9 +114,9 @@ class ElectionEvents:
             case s.KeyShareDestroyed():
                 self._store_trustee_message(self.destroyed, event, data.owner, data.statement)
             case s.CredentialRegistered() if self.opened is None:
-                self.registered[event.source.removeprefix(_UNIT_SOURCE_PREFIX)] = data
+                self.registered[_sending_unit(event)] = data
             case s.SecretVoteCast():
-                unit = event.source.removeprefix(_UNIT_SOURCE_PREFIX)
+                unit = _sending_unit(event)
                 self.late += self.closed
                 self.votes.append(Vote(unit, data.vote, data.tracker, data.sequence, event.hash))
             case b.BallotOpened() | b.BallotExtended():
@@ -194,6 +194,7 @@ class SecretBallots:
                 raise BallotFaultError(
                     f"{data.ballot}/{data.TYPE}", Shape.SAID_ONCE, Shape.SAID_AGAIN
                 )
+            _require_unit(event)
             self._ballots[data.ballot] = ElectionEvents(self.subject, data, event.hash)
         elif name in self._ballots:
             self._ballots[name].take(event)
@@ -231,6 +232,16 @@ class SecretBallots:
             for name, told in self._ballots.items()
             if self.keys_for(told) is keys and told.result is None and told.void is None
         ]
+
+
+def _require_unit(event: Event) -> None:
+    if not event.source.startswith(_UNIT_SOURCE_PREFIX):
+        raise BallotFaultError(event.data.TYPE, Shape.UNIT_AS_SENDER, event.source)
+
+
+def _sending_unit(event: Event) -> str:
+    _require_unit(event)
+    return event.source.removeprefix(_UNIT_SOURCE_PREFIX)
 
 
 def told_of(subject: str, events: Iterable[Event]) -> SecretBallots:

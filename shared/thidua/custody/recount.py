@@ -16,7 +16,7 @@ from thidua.errors import RejectError, RetryError
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.archive import roll_text
 from thidua.voting.ballots import Ballot, check_ballot, read_ballot
-from thidua.voting.canonical import hex_hash, parse
+from thidua.voting.canonical import hex_hash, items, parse
 from thidua.voting.checking import check_ballots, jobs_for
 from thidua.voting.credentials import check_registration
 from thidua.voting.election import Election, read_election
@@ -107,6 +107,8 @@ def check_fixed(told: ElectionEvents, keys: ElectionEvents) -> tuple[Election, T
     fixed = told.fixed
     if fixed is None:
         raise NotYetError("chưa đủ phần khóa", "the keys are not complete")
+    if told.places != keys.places:
+        raise BallotFaultError("draft/trustees", Shape.TRUSTEES_OF_REUSED_KEYS, Shape.OTHERS)
     election, trustees = read_election(fixed.election), check_keys(keys)
     document = parse(fixed.election, "election")
     for name, expected, actual in (
@@ -136,14 +138,17 @@ def check_roll(told: ElectionEvents, election: Election) -> dict[str, int]:
     """
     Verify the voters' registered credentials and return them keyed by unit.
 
-    Each credential is checked against its proof and against the event that started the voting.
+    Each credential is checked against its proof and against the event that started the voting. That event
+    counts only if every trustee has confirmed the election with a drill.
     """
     opened = told.opened
     if opened is None:
         raise NotYetError("chưa mở bỏ phiếu", "the ballot is not open")
     if opened.fingerprint != election.fingerprint:
         raise BallotFaultError("opened/fingerprint", election.fingerprint, Shape.ANOTHER_VALUE)
-    members = parse(election.text, "election").get("x_roll", [])
+    if len(told.drilled) != len(told.places):
+        raise BallotFaultError("trustees", Shape.CONFIRMATION_BY_EACH, f"{len(told.drilled)}")
+    members = _members(election)
     roll: dict[str, int] = {}
     for unit, registration in told.registered.items():
         if (
@@ -204,8 +209,8 @@ def recount(told: ElectionEvents, keys: ElectionEvents) -> Counted:
     Recompute the encrypted tally from the cast votes and check that it equals the published tally.
 
     Raise :class:`NotYetError` if the ballot is not closed and :class:`VoidedError` if it is void. Raise
-    BallotFaultError if a check fails or there are fewer votes than the election requires to keep each vote
-    secret.
+    BallotFaultError if a check fails or there are fewer votes than the election requires for its quorum or
+    to keep each vote secret.
     """
     election, trustees = check_fixed(told, keys)
     election = election.prepared()
@@ -217,11 +222,19 @@ def recount(told: ElectionEvents, keys: ElectionEvents) -> Counted:
     voted = len({vote.unit for vote in told.votes})
     if voted < told.draft.min_ballots:
         raise BallotFaultError("box", Shape.AT_LEAST_VOTES(told.draft.min_ballots), f"{voted}")
+    # Each vote that a server leaves out makes the others easier to guess, so the judge's quorum holds here too.
+    quorum = election.rule.quorum.needed(len(_members(election)))
+    if voted < quorum:
+        raise BallotFaultError("box/quorum", Shape.AT_LEAST_VOTES(quorum), f"{voted}")
     ballots = check_box(told, election, roll)
     tally = add_up(election, last_of_each(list(ballots.values())))
     if (tally.text, tally.counted) != (told.tally.tally, told.tally.counted):
         raise BallotFaultError("tally", Shape.SUM_OF_THE_BOX, Shape.ANOTHER_SUM)
     return Counted(election, trustees, ballots, tally)
+
+
+def _members(election: Election) -> list[str]:
+    return items(parse(election.text, "election").get("x_roll"), "election/x_roll")
 
 
 def _read_verified_ballot(election: Election, vote: Vote, path: str) -> Ballot:

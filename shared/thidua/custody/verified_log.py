@@ -10,6 +10,7 @@ from thidua.audit.fetching import fetch
 from thidua.audit.rejudging import Rejudging
 from thidua.audit.verified_archive import HeldFolder, hold
 from thidua.audit.verifying import policy_in
+from thidua.custody._key_issuers import KeyIssuers
 from thidua.log.entry import read_entry
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.faults import ArchiveFaultError
@@ -53,18 +54,21 @@ def events_in(held: HeldFolder, judges: Sequence[Judge[Any]] = ()) -> Iterator[E
     """
     Yield the accepted events of a verified log in order; if decision rules (*judges*) are given, recheck every decision.
 
-    Raise ``NotAuthenticError`` at the first entry that its stated publisher did not sign, and
-    ``NotFollowingError`` at the first that does not follow from the preceding entries.
+    Raise ``NotAuthenticError`` at the first entry that its stated publisher did not sign or that gives out
+    a key without the right to, and ``NotFollowingError`` at the first that does not follow from the preceding
+    entries.
     """
     origin, root = held.policy.log.name, held.policy.root_spki
     rejudging = (
         Rejudging(judges, origin=origin, root_spki=root, one_reading=True) if judges else None
     )
     verifier = rejudging or Authenticity(origin, root, one_reading=True)
+    issuers = KeyIssuers()
     for position, raw in held.entries():
         entry = read_entry(position, raw)
         opened = verifier.take(entry)
         if opened is not None and entry.is_recorded:
+            issuers.check(position, opened.event)
             yield opened.event
     if rejudging is not None:
         rejudging.finish()

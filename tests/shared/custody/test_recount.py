@@ -177,6 +177,13 @@ def test_a_box_that_is_not_closed_and_an_election_that_is_void_are_never_summed(
         recount(*[told_with(("/units/LCA", void))] * 2)
 
 
+def test_reused_keys_must_be_those_of_the_trustees_that_the_draft_names() -> None:
+    keys = closed().told
+    told = replace(keys, draft=DRAFT.model_copy(update={"trustees": DRAFT.trustees[:1]}))
+    with pytest.raises(BallotFaultError, match="draft/trustees"):
+        recount(told, keys)
+
+
 def test_fewer_votes_than_the_minimum_are_never_summed() -> None:
     told = replace(closed().told, draft=DRAFT.model_copy(update={"min_ballots": 4}))
     fixed = told.fixed

@@ -7,7 +7,7 @@ from functools import cache
 from random import Random
 
 from services.tools.scenarios.voters import Voters
-from tests.ballots.secret_ballots.phieu_kin import NAME, UUID
+from tests.ballots.secret_ballots.phieu_kin import NAME, UUID, draft
 from tests.portal.features.secret_ballots.ceremony import (
     CHOICE,
     CYCLE,
@@ -22,6 +22,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.deciding.judge_versions import NEWEST
 from thidua.log.entry import write_recorded
 from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.signing.jws import possession_proof
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.notes import unsigned
 from thidua.voting.archive import roll_text
@@ -39,15 +40,18 @@ class DishonestSite(Ceremony):
 
     shown = None
 
+    def shown_checkpoint(self):
+        root = root_of([leaf_hash(raw) for raw in self.shown])
+        head = unsigned(self.founding.origin, len(self.shown), root)
+        return head.signed(self._archive.signer.line(head.text)).note.encode()
+
     async def app(self, scope, receive, send):
         path = scope["path"]
         if path == "/empty":
             await respond(send, 200, "text/html", b"<title>No trustee is at work here</title>")
             return
         if self.shown and path == "/archive/checkpoint":
-            root = root_of([leaf_hash(raw) for raw in self.shown])
-            head = unsigned(self.founding.origin, len(self.shown), root)
-            body = head.signed(self._archive.signer.line(head.text)).note.encode()
+            body = self.shown_checkpoint()
         elif self.shown and (tile := re.match(r"/archive/tile/entries/(\d+)", path)):
             entries = self.shown[int(tile[1]) * 256 :][:256]
             body = b"".join(len(raw).to_bytes(2) + raw for raw in entries)
@@ -82,16 +86,27 @@ class Forgery:
             founding.origin, "/services/ballots", "services/ballots", founding.services["ballots"]
         )
 
-    def write(self, office, kind, data):
+    def write(self, office, kind, data, subject=CYCLE):
         signer = self.signers[office]
         service = kind.split(".")[1]
         signer.heads.setdefault(service, self.site.door.head(signer.kid, service))
-        jws = signer.sign(kind, CYCLE, data, time=self.site.now)
+        jws = signer.sign(kind, subject, data, time=self.site.now)
         signer.entered(kind, jws)
         self.raw.append(write_recorded(to_ms(self.site.now), f"{service}/{NEWEST}", jws.encode()))
 
     def say(self, office, data):
         self.write(office, data.TYPE, data.model_dump(mode="json"))
+
+    def add_key(self, office, name, subject="BVHTTDL", **data):
+        """Write an event that adds a key, with which LCA's events are signed from then on."""
+        key = SigningKey.generate(Algorithm.EDDSA)
+        origin = self.site.founding.origin
+        kid = data.get("new_kid", data["kid"])
+        proof = possession_proof(key, origin, kid)
+        data |= {"alg": "EdDSA", "spki": key.verifying_key.spki, "proof": proof}
+        self.write(office, f"thidua.units.{name}", data, subject)
+        self.signers["LCA"] = Publisher(origin, data.get("owner", "/units/LCA"), kid, key)
+        return self
 
     def open(self, units=(*VOTERS, "SLA")):
         for unit in units:
@@ -160,12 +175,64 @@ def registration_with_another_key(log):
     log.open().finish()
 
 
-def registration_with_a_key_that_the_server_gave_itself(log):
-    key = SigningKey.generate(Algorithm.EDDSA)
-    data = {"kid": "LCA/9", "owner": "/units/LCA", "alg": "EdDSA", "spki": key.verifying_key.spki}
-    log.write("service", "thidua.units.key-registered.v2", data)
-    log.signers["LCA"] = replace(log.signers["LCA"], kid="LCA/9", key=key)
+def key_from_a_service(log):
+    log.add_key("service", "key-registered.v2", kid="LCA/9", owner="/units/LCA").open().finish()
+
+
+def key_from_another_unit(log):
+    log.add_key("HGI", "key-registered.v2", kid="LCA/9", owner="/units/LCA").open().finish()
+
+
+def invitation_from_a_service(log):
+    log.add_key("service", "invitation-issued.v1", kid="LCA/moi", owner="/units/LCA")
+    log.add_key("LCA", "invitation-accepted.v1", kid="LCA/9", invitation="LCA/moi").open().finish()
+
+
+def rotation_by_a_service(log):
+    log.add_key("service", "key-rotated.v1", kid="LCA/1", new_kid="LCA/9").open().finish()
+
+
+def rotation_with_a_key_of_the_same_id(log):
+    log.add_key("service", "key-registered.v2", "KHAC", kid="LCA/1", owner="/services/ballots")
+    log.add_key("LCA", "key-rotated.v1", kid="LCA/1", new_kid="LCA/9").open().finish()
+
+
+def opening_without_the_last_drill(log):
+    log.raw.pop()
+    log.open(VOTERS).finish()
+
+
+def draft_by_a_service(log):
+    log.say("service", draft(ballot="khac"))
     log.open().finish()
+
+
+def sum_of_an_open_box(log):
+    log.open().vote().add_up()
+
+
+def two_voters(log):
+    log.open().vote(["LCA", "LCA", "LCH"]).close().add_up()
+
+
+def box_below_the_quorum(log):
+    log.open().vote(VOTERS[:-1]).close().add_up()
+
+
+def late_vote(log):
+    log.open().vote().close().vote(["SLA"]).add_up()
+
+
+def sum_of_some_votes(log):
+    log.open().vote().close().add_up(first=2)
+
+
+def second_sum(log):
+    log.open().finish().add_up(first=1)
+
+
+def vote_with_another_units_credential(log):
+    log.open().vote(["SLA"], sender="HGI").finish()
 
 
 def registration_copied_from_another_unit(log):
@@ -178,20 +245,29 @@ def credential_that_nobody_registered(log):
     log.open().finish()
 
 
-FORGERIES = {
-    "a closed ballot": lambda log: log.open().vote().add_up(),
-    "at least 3 votes": lambda log: log.open().vote(["LCA", "LCA", "LCH"]).close().add_up(),
-    "the quorum": lambda log: log.open().vote(VOTERS[:3]).close().add_up(),
-    "no vote after the closing": lambda log: log.open().vote().close().vote(["SLA"]).add_up(),
-    "the sum of the box": lambda log: log.open().vote().close().add_up(first=2),
-    "tally-encrypted": lambda log: log.open().finish().add_up(first=1),
-    "vote 1/credential": lambda log: log.open().vote(["SLA"], sender="HGI").finish(),
-    "vote 1/answers/0/individual_proofs/2": invalid_vote,
-    "vote 1/answers/0/overall_proof": vote_with_a_false_total,
-    "vote 1/answers/0/blank_proof": vote_with_a_false_blank,
-    "the signature of LCA/1 is invalid": registration_with_another_key,
-    "may not give /units/LCA a key": registration_with_a_key_that_the_server_gave_itself,
-    "credentials/HGI": registration_copied_from_another_unit,
-    "7 different ones": credential_that_nobody_registered,
+BEFORE_THE_VOTE = {
+    key_from_a_service: "ballots may not give /units/LCA a key",
+    key_from_another_unit: "HGI may not give /units/LCA a key",
+    invitation_from_a_service: "may not give /units/LCA a key",
+    rotation_by_a_service: "may not replace LCA/1",
+    rotation_with_a_key_of_the_same_id: "LCA/1 is not (an active signing|a new) key",
+    opening_without_the_last_drill: "a confirmation by each",
+    draft_by_a_service: "election-drafted.*a unit",
+    registration_with_another_key: "the signature of LCA/1 is invalid|given another signature",
+    registration_copied_from_another_unit: "credential.*a proof by this member",
+    credential_that_nobody_registered: "7 different",
 }
-"""Each forgery, under a part of the fault that the page must name."""
+"""The forgeries that a voter can notice too."""
+FORGERIES = BEFORE_THE_VOTE | {
+    sum_of_an_open_box: "a closed ballot|not closed",
+    two_voters: "at least 3 votes",
+    box_below_the_quorum: "box.*quorum",
+    late_vote: "no vote after the closing",
+    sum_of_some_votes: "the sum of the box",
+    second_sum: "tally-encrypted",
+    vote_with_another_units_credential: "vote 1.*/credential",
+    invalid_vote: "vote 1.*/answers/0/individual_proofs/2",
+    vote_with_a_false_total: "vote 1.*/answers/0/overall_proof",
+    vote_with_a_false_blank: "vote 1.*/answers/0/blank_proof",
+}
+"""Each forgery, with a pattern for the fault that both the page and the command must name."""

@@ -1,15 +1,32 @@
-"""A server that writes its log without the judges gets no decryption from a browser trustee."""
+"""A server that writes its log without the judges gets no decryption from the page or the command."""
+
+import re
+import shutil
 
 import pytest
 from playwright.sync_api import expect
 
+from tests.ballots.secret_ballots.phieu_kin import NAME, UUID
 from tests.portal.features.secret_ballots.ceremony import (
+    CYCLE,
     PATH,
     press,
     reaches,
 )
-from tests.portal.features.secret_ballots.forgeries import FORGERIES, DishonestSite, Forgery
+from tests.portal.features.secret_ballots.forgeries import (
+    BEFORE_THE_VOTE,
+    FORGERIES,
+    VOTERS,
+    DishonestSite,
+    Forgery,
+    sum_of_an_open_box,
+)
 from tests.shared.browser.fixtures import TIMEOUT_MS
+from tests.shared.custody.desks import PASSPHRASE
+from thidua.cli import custody
+from thidua.cli.app import main
+from thidua.tlog.policy import Policy, write_policy
+from thidua.tlog.writing import TileWriter
 
 pytestmark = pytest.mark.page
 
@@ -50,6 +67,36 @@ def device(drilled):
     return page, site
 
 
+@pytest.fixture
+def command(device, tmp_path, monkeypatch, capsys):
+    """Return a function that runs a command of CBG on the log that the site shows, with the library alone."""
+    _, site = device
+    monkeypatch.setattr(custody, "entry_points", lambda **_: ())
+    signer = site.publisher("CBG")
+    policy = Policy(site._archive.signer.public, root_spki=site.founding.root.verifying_key.spki)
+    shutil.copytree(site.desks[4].folder, tmp_path / "custody" / UUID / "trustee-4")
+    (tmp_path / "policy").write_text(write_policy(policy))
+    (tmp_path / "passphrase-file").write_text(PASSPHRASE, encoding="utf-8")
+    (tmp_path / "key-file").touch(0o600)
+    (tmp_path / "key-file").write_bytes(signer.key.to_pem())
+    paths = ("custody", "policy", "passphrase-file", "key-file", "outbox", "archive")
+    options = [f"--{name}={tmp_path / name}" for name in paths]
+    options += [f"--source={signer.source}", f"--kid={signer.kid}"]
+    options += [f"--origin={site.founding.origin}", f"--url={site.url('')}", "--wait=0"]
+
+    def run(*words):
+        writer = TileWriter(tmp_path / "archive")
+        writer.add(site.shown)
+        writer.write()
+        (tmp_path / "archive" / "checkpoint").write_bytes(site.shown_checkpoint())
+        monkeypatch.setattr("sys.argv", ["thidua", *words, CYCLE, NAME, *options])
+        with pytest.raises(SystemExit) as stopped:
+            main()
+        return stopped.value.code, capsys.readouterr().err
+
+    return run
+
+
 def offer(page, site, log):
     """Show the device a log, and press its button if it has one."""
     site.shown = log.raw
@@ -63,16 +110,46 @@ def is_refused(page, fault):
     expect(page.locator("[data-fill=fault]")).to_contain_text(fault)
 
 
-@pytest.mark.parametrize("fault", FORGERIES)
-def test_a_forged_ballot_is_not_decrypted(device, fault):
+@pytest.mark.parametrize("forge", FORGERIES)
+def test_a_forged_ballot_is_not_decrypted(device, command, forge):
     page, site = device
     log = Forgery(site)
-    FORGERIES[fault](log)
+    forge(log)
+    fault = re.compile(FORGERIES[forge])
 
     offer(page, site, log)
+    exit_code, printed = command("trustee", "decrypt")
 
     is_refused(page, fault)
+    assert fault.search(printed), printed
+    assert exit_code == {sum_of_an_open_box: 7}.get(forge, 4)
     assert site.decryptions == []
+
+
+@pytest.mark.parametrize("forge", BEFORE_THE_VOTE)
+def test_the_command_casts_no_vote_in_a_forged_ballot(device, command, forge):
+    _, site = device
+    log = Forgery(site)
+    forge(log)
+    site.shown = log.raw
+
+    exit_code, printed = command("ballot", "cast")
+
+    assert re.search(FORGERIES[forge], printed), printed
+    assert exit_code == 4
+
+
+def test_both_trustees_decrypt_a_quorum_with_a_rotated_key_and_show_the_same_box(device, command):
+    page, site = device
+    log = Forgery(site).add_key("LCA", "key-rotated.v1", kid="LCA/1", new_kid="LCA/9")
+
+    offer(page, site, log.open().finish())
+    _, printed = command("trustee", "decrypt")
+
+    reaches(page, "decrypted")
+    assert len(set(site.decryptions)) == 2, printed
+    assert ", ".join(VOTERS) in printed
+    assert page.locator("[data-fill=sum]").inner_text().replace(" ", "") in printed
 
 
 def test_one_sum_is_decrypted_with_one_text_and_no_second_sum(device):
