@@ -35,6 +35,7 @@ if TYPE_CHECKING:
 IMPORTED_TABLE: Final = "quy-che/bang-diem"
 """The cell that holds an imported scoring table: the JSON of a ``ScoringTableV5``. Keys below ``tieu-chi/`` edit its rows."""
 _FINEST_STEP: Final = Decimal("0.01")
+_BY_QUESTION: Final = "by-question"
 
 
 class _Question(NamedTuple):
@@ -51,6 +52,7 @@ class Settings(NamedTuple):
     quorum: Cell
     threshold: Cell
     hands: Cell
+    repeat: Cell
     registered: Cell
     signed: Cell
 
@@ -123,6 +125,30 @@ class RulebookCells:
             next(iter(bases)) if len(bases) == 1 else None,
             options={x: year.formatter.label("base", x) for x in ("members", "present", "valid")},
             is_required=True,
+        )
+
+    def _repeat_cell(self, year: YearEditor) -> Cell:
+        """Return whether a vote can be changed. Questions that differ keep their own rules until one is chosen."""
+        t = year.t
+        options = {
+            "last": t("Có: hội nghị chờ hết giờ", "Yes: the hall waits until time is up"),
+            "first": t("Không: đủ phiếu là đóng hòm", "No: it closes once all have voted"),
+        }
+        usual = Question.model_fields["repeat"].default
+        rules = {
+            dumped_field(Question, question, "repeat", usual)
+            for question in self._rules["voting"]["questions"]
+        }
+        rule = next(iter(rules), usual)
+        if len(rules) > 1:
+            rule = _BY_QUESTION
+            options[rule] = t("Tùy từng nội dung", "It depends on the question")
+        label = t(
+            "Được bỏ phiếu lại để đổi ý (nếu có, hòm phiếu kín điện tử không đóng sớm)",
+            "A vote can be changed (if so, a secret electronic ballot cannot close early)",
+        )
+        return self._setting(
+            year, "quy-che/bo-phieu-lai", "choice", label, rule, options=options, is_required=True
         )
 
     def _fit_to_this_year(self, year: YearEditor) -> None:
@@ -236,6 +262,7 @@ class RulebookCells:
                 t("Cho phép biểu quyết giơ tay", "A show of hands is allowed"),
                 bool(dumped_field(u.RulebookAdoptedV5, self._rules, "by_hands")),
             ),
+            self._repeat_cell(year),
             cell(
                 "quy-che/can-dang-ky",
                 "yes",
@@ -313,6 +340,8 @@ class RulebookCells:
                 threshold = with_share(question["threshold"], settings.threshold)
                 values = question | {"form": form, "places": places.value, "threshold": threshold}
                 values["base"] = self._base.value or question["base"]
+                if settings.repeat.value not in {None, _BY_QUESTION}:
+                    values["repeat"] = settings.repeat.value
                 questions.append({name: v for name, v in values.items() if v is not None})
         listed = {question["about"] for question in voting["questions"]}
         by_paper = (
