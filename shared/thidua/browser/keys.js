@@ -9,6 +9,10 @@ export const maySign = () => globalThis.isSecureContext === true && navigator.lo
 
 /** The idle time after which an unlocked key is locked automatically. */
 export const IDLE_MS = 30 * 60 * 1000;
+/** The idle time after which a delegate's key is locked although she is watching a conference. */
+const ATTENDING_IDLE_MS = 2 * 60 * 60 * 1000;
+/** How long the conference may be out of sight, as during a phone call, before the usual idle time applies again. */
+const LOOKING_AWAY_MS = 5 * 60 * 1000;
 const POLL_INTERVAL_MS = 15_000;
 const SESSION_MARKER = "thidua/present";
 const CHANGE_CHANNEL = "thidua/keys";
@@ -54,21 +58,65 @@ function chooseKey(keys, office) {
   return candidates.at(-1) ?? null;
 }
 
+/** Return whether `time` lies in the last `span` milliseconds. A clock that was set back extends nothing. */
+const isWithin = (span, time) => time <= Date.now() && Date.now() - time <= span;
+
+/** Return the keys of a record whose idle time has not run out. */
+function unexpiredKeys(record) {
+  if (isWithin(IDLE_MS, record.used)) return keysIn(record);
+  return keysIn(record).filter(({ attending }) => {
+    if (attending === undefined) return false;
+    const acted = Math.max(record.used, attending.acted);
+    if (isWithin(LOOKING_AWAY_MS, attending.seen)) return isWithin(ATTENDING_IDLE_MS, acted);
+    return isWithin(IDLE_MS, acted);
+  });
+}
+
+const withoutExpiredKeys = (record) => ({ root: record.root, used: record.used, keys: unexpiredKeys(record) });
+
 /** Return the signed-in person's keys, whatever their status. */
 async function unlockedKeys(root) {
   if (!maySign()) return [];
   await startSession();
   const open = await kept("open", root);
   if (open === undefined) return [];
-  if (Date.now() - open.used > IDLE_MS || open.used > Date.now()) {
+  const keys = unexpiredKeys(open);
+  if (keys.length === 0) {
     await closeKey(root);
     return [];
   }
+  if (keys.length < keysIn(open).length) {
+    await renew("open", root, withoutExpiredKeys);
+    notifyChange();
+  }
   sessionStorage.setItem(SESSION_MARKER, "1");
-  return keysIn(open);
+  return keys;
 }
 
-const resetIdleTimer = (root) => renew("open", root, (record) => ({ ...record, used: Date.now() }));
+function resetIdleTimer(root) {
+  return renew("open", root, (record) => {
+    // Pages ask for the remaining key by themselves when the others lock, which is no action of the delegate.
+    if (!isWithin(IDLE_MS, record.used) && navigator.userActivation?.isActive === false) return null;
+    return { ...withoutExpiredKeys(record), used: Date.now() };
+  });
+}
+
+/**
+ * Note that the delegate of the unit `source` is watching its conference, and whether she has just acted there.
+ *
+ * Repeated calls keep that unit's keys unlocked for up to two hours after her last action. They unlock nothing.
+ */
+export async function noteAttending(root, source, { hasActed = false } = {}) {
+  if (!(await unlockedKeys(root)).some((key) => key.source === source)) return;
+  await renew("open", root, (record) => {
+    const renewed = withoutExpiredKeys(record);
+    for (const key of renewed.keys.filter((one) => one.source === source)) {
+      key.attending = { acted: record.used, ...key.attending, seen: Date.now() };
+      if (hasActed) key.attending.acted = Date.now();
+    }
+    return renewed;
+  });
+}
 
 /**
  * Return the unlocked key and the stored encrypted copies for the log with the root key `root`.

@@ -98,3 +98,35 @@ def test_every_tab_hears_that_a_key_was_closed(page: Page, door: Door) -> None:
     other.goto(door.url)
     script(other, "await keys.closeKey(root); return 0;", root=ROOT)
     page.wait_for_function("() => window.seen === 'closed'")
+
+
+ATTEND = """
+const own = await keys.openStoredKey(root);
+await keys.holdKeys(root, [own, { ...own, kid: "other", spki: "other", source: "/authorities/X" }]);
+let now = Date.now();
+Date.now = () => now;
+const counts = [];
+for (const [minutes, doing] of periods) {
+  for (let minute = 0; minute < minutes; minute += 1) {
+    now += 60_000;
+    Object.defineProperty(navigator, "userActivation", { value: { isActive: doing === "signs" }, configurable: true });
+    if (doing !== "away") await keys.noteAttending(root, own.source, { hasActed: doing === "taps" });
+    if (doing === "signs" || doing === "polls") await keys.openStoredKey(root);
+  }
+  if (doing !== "away") counts.push((await keys.keyState(root)).held.length);
+}
+return counts;
+"""
+
+
+@pytest.mark.parametrize(
+    ("periods", "unlocked"),
+    [
+        ([(29, "watches"), (2, "watches"), (88, "polls"), (2, "watches")], [2, 1, 1, 0]),
+        ([(31, "taps"), (119, "watches"), (2, "watches")], [1, 1, 0]),
+        ([(40, "watches"), (1, "signs"), (119, "watches")], [1, 1, 1]),
+        ([(40, "watches"), (3, "away"), (1, "watches"), (6, "away"), (1, "taps")], [1, 1, 0]),
+    ],
+)
+def test_attending_keeps_one_units_key_for_two_hours_and_revives_none(page, periods, unlocked):
+    assert script(page, ATTEND, root=ROOT, periods=[*map(list, periods)]) == unlocked

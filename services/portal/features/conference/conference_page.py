@@ -232,6 +232,7 @@ class _ConferencePage(DeskPages):
             voiding_path=voiding_path,
             is_projected=is_projected,
             statuses=attendance_statuses(screen) if has_attendance and screen.presides else {},
+            is_attending=screen.is_in_session and request.code in screen.conference.attending,
             is_absent=has_attendance
             and request.code in set(screen.state.members) - screen.conference.attending,
             left={ballot.name: ballot.left for ballot in screen.state.ballots},

@@ -55,6 +55,10 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
         Paragraph(f"Thời gian: {conference_start(data, conference.starts)}."),
         Paragraph(f"Địa điểm: {conference_place(data, conference)}."),
         *list_with_introduction(Paragraph("Nội dung:"), conference.agenda),
+        Paragraph(
+            "Đại biểu biểu quyết trên điện thoại hoặc máy tính cần mang theo mã đăng nhập, "
+            "hoặc đặt trước câu mật khẩu trên máy sẽ dùng."
+        ),
         Paragraph(f"Liên hệ: {ask('lien-he', 'Người liên hệ, số điện thoại')}./."),
         *chair_signature_blocks(data, "Như trên"),
     )

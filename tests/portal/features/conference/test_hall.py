@@ -149,3 +149,17 @@ async def test_a_unit_that_has_won_one_title_is_not_suggested_for_another(chair)
     await take(chair, {"unit/BB": "yes"}, "bang-khen-bo")
     assert "Đơn vị BB đã được chọn: Bằng khen" in await shown(chair)
     assert {"unit/BB", "unit/CC"} & (await form(chair)).keys() == {"unit/CC"}
+
+
+async def test_only_an_attending_units_own_screen_keeps_its_key_unlocked(authority, chair):
+    async def keeps_key(code, query=""):
+        page = await chair.client.get(f"/ban-lam-viec/{code}/hoi-nghi/{CYCLE}{query}")
+        return 'id="attending"' in page.raise_for_status().text
+
+    await take(chair, {"attends/DD": "remote", "attends/EE": "absent"})
+    assert await keeps_key("DD")
+    assert not await keeps_key("DD", "?chieu=1")
+    assert not await keeps_key("EE")
+    assert not await keeps_key(authority.code)
+    await take(chair, item="Closing")
+    assert not await keeps_key("DD")

@@ -1,5 +1,6 @@
 /** The buttons of the conference's screen, each of which signs all events of a step and then shows the next step. */
 
+import "./attending.js";
 import { BatchSender } from "./batch_sending.js";
 import "./countdown.js";
 import { askKey, tellKey } from "./key_state.js";
