@@ -32,10 +32,9 @@ from services.portal.features.conference.minutes import (
     SCORES_TITLE,
     conference_minutes,
     opened_conferences,
+    written_at,
 )
-from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.log.corrections import (
-    item_events,
     list_corrections,
     list_replacements,
 )
@@ -43,7 +42,6 @@ from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.scoring.ranking import rankings
 from services.reporting.projections.typing_errors import list_typing_errors, typing_error_positions
-from thidua.contracts.ballots import ConferenceClosed
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -149,7 +147,7 @@ def _changes(data: DocumentData) -> list[_Change]:
 
 def _causes(data: DocumentData) -> list[Replacement]:
     """Return the first change of each run of changes that one signer made for one reason after the conference was recorded."""
-    recorded = _recorded_at(data)
+    recorded = written_at(data)
     changes = (
         *list_replacements(data.read, data.cycle),
         *list_corrections(data.read, data.authority),
@@ -167,19 +165,6 @@ def _causes(data: DocumentData) -> list[Replacement]:
         elif not last or change.reason not in {None, last.reason}:
             causes.append(change)
     return causes
-
-
-def _recorded_at(data: DocumentData) -> int:
-    """Return the log position from which the minutes count as written, or 0 while the conference is in session."""
-    row = data.read.first(conferences, cycle=data.cycle, conference=data.about)
-    conference = find_conference(data)
-    if row is None or conference is None:
-        return 0
-    closing_key = f"{ConferenceClosed.word()} conference={data.about}"
-    closings = data.read.values(item_events, "position", subject=data.cycle, item=closing_key)
-    if closings or row["closed_at"]:
-        return int(min((at for (at,) in closings), default=row["closed_at"]))
-    return int(row["opened_at"]) if conference.recorded_afterwards else 0
 
 
 def _compare_versions(

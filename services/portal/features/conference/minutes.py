@@ -35,9 +35,12 @@ from services.portal.features.scoring.documents import left_out_notes, ranking_n
 from services.reporting.projections.conference.attendance import whole_conference
 from services.reporting.projections.conference.conference_records import read_vote_records
 from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.log.corrections import item_events
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.outdated import annulments
+from thidua.contracts.ballots import BallotOpened, ConferenceClosed
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
@@ -124,20 +127,52 @@ def _ballots_as_held(data: DocumentData) -> list[Ballot]:
     """
     Return the conference's ballots. A count that was entered again takes the place of the one that it corrects.
 
-    The conference held that vote once, so only the note of corrections shows the earlier count.
+    The conference held that vote once, so the earlier count has no figures here. It is mentioned if it was
+    annulled during the session; the note of corrections shows a later annulment.
     """
     held = [b for b in list_ballots(data.read, data.cycle) if b.conference == data.about]
     recorded = read_vote_records(data.read, data.cycle)
     ordered: list[Ballot] = []
+    replaced: set[str] = set()
     for ballot in held:
-        same = [other for other in ordered if other.about == ballot.about]
+        same = [
+            other
+            for other in ordered
+            if other.about == ballot.about and other.ballot not in replaced
+        ]
         mistaken = [other for other in same if other.annulled and other.ballot in recorded]
         if ballot.ballot in recorded and (mistaken or (same and ballot.previous)):
             ordered.insert(ordered.index(same[-1]) + 1, ballot)
-            ordered = [other for other in ordered if other not in mistaken]
+            replaced.update(other.ballot for other in mistaken)
         else:
             ordered.append(ballot)
-    return ordered
+    mentioned = _annulled_in_session(data)
+    described = []
+    for ballot in ordered:
+        if ballot.ballot not in replaced:
+            described.append(ballot)
+        elif ballot.ballot in mentioned:
+            described.append(replace(ballot, valid=None))
+    return described
+
+
+def written_at(data: DocumentData) -> int:
+    """Return the log position from which the minutes count as written, or 0 while the conference is in session."""
+    row = data.read.first(conferences, cycle=data.cycle, conference=data.about)
+    conference = find_conference(data)
+    if row is None or conference is None:
+        return 0
+    closing_key = f"{ConferenceClosed.word()} conference={data.about}"
+    closings = data.read.values(item_events, "position", subject=data.cycle, item=closing_key)
+    if closings or row["closed_at"]:
+        return int(min((at for (at,) in closings), default=row["closed_at"]))
+    return int(row["opened_at"]) if conference.recorded_afterwards else 0
+
+
+def _annulled_in_session(data: DocumentData) -> set[str]:
+    end = written_at(data) or sys.maxsize
+    rows = data.read.rows(annulments, cycle=data.cycle, kind=BallotOpened.word())
+    return {row["ballot"] for row in rows if row["position"] < end}
 
 
 def proposing_conference(data: DocumentData, award: Award) -> Conference | None:

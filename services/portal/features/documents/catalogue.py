@@ -54,6 +54,7 @@ class DocumentKind:
     ``rests_on`` lists the kinds of result that it prints; it opens with a warning while one is outdated.
     ``filled`` lists the subjects for which it is more than an outline; the others are only reached by address.
     ``notes`` gives what the pages say beside it, which is no part of the signed text.
+    ``annulled`` lists the subjects whose documents keep their addresses, but belong in no dossier.
     """
 
     code: str
@@ -68,6 +69,7 @@ class DocumentKind:
     rests_on: tuple[str, ...] = ()
     filled: Callable[[DocumentData], list[str]] | None = None
     notes: Callable[[DocumentData], Iterator[str]] | None = None
+    annulled: Callable[[DocumentData], list[str]] | None = None
 
 
 _YEAR_RESULTS: Final = ("ranking", "approval", "proposal", "award")
@@ -89,7 +91,7 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions, rests_on=_YEAR_RESULTS),
         DocumentKind("giay-moi", "Giấy mời hội nghị", "Invitation", conference.convened_conferences, conference.build_conference_invitation, sources=recorded.position_reader_for_table(conferences, about="conference")),
         DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.questions_with_slip, conference.build_ballot_paper),
-        DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, sources=recorded.ballot_log_positions, rests_on=("ballot",)),
+        DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, label=counting.record_label, annulled=counting.annulled_ballots, sources=recorded.ballot_log_positions, rests_on=("ballot",)),
         DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, corrections_note.minutes_with_pointer, sources=recorded.conference_log_positions, rests_on=("approval", "ballot", "proposal")),
         DocumentKind("dinh-chinh-bien-ban", "Bản đính chính biên bản", "Note of corrections to the minutes", corrections_note.corrected_conferences, corrections_note.build_corrections_note),
         DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_YEAR_RESULTS),
@@ -151,7 +153,7 @@ def list_document_subjects(
 
 
 def available_documents(
-    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, *, with_annulled: bool = True
 ) -> Iterator[tuple[DocumentKind, list[str]]]:
     """
     Yield each kind of document that can be built for a cycle, with the units, ballots or other subjects it covers.
@@ -161,6 +163,9 @@ def available_documents(
     data = DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
     for kind in DOCUMENT_KINDS.values():
         available = kind.subjects(data)
+        if kind.annulled and not with_annulled:
+            annulled = kind.annulled(data)
+            available = [subject for subject in available if subject not in annulled]
         if available:
             yield kind, available
 

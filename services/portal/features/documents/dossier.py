@@ -181,7 +181,9 @@ def _render_drafts(
     return [
         (DOCUMENT_KINDS[code].vi, File(f"lap-tu-so/{file.name}", file.content))
         for code in codes
-        for file in render_files(read, boxes, cycle, footing, code, unit, details)
+        for file in render_files(
+            read, boxes, cycle, footing, code, unit, details, with_annulled=False
+        )
     ]
 
 

@@ -59,13 +59,15 @@ def render_files(
     code: str | None = None,
     only: str | None = None,
     details: Details | None = None,
+    *,
+    with_annulled: bool = True,
 ) -> Iterator[File]:
     """
     Yield a file for every official document that can be generated.
 
     The argument *code* limits the result to one kind of document, and *only* to one subject, such as a unit.
     """
-    for kind, abouts in available_documents(read, boxes, cycle):
+    for kind, abouts in available_documents(read, boxes, cycle, with_annulled=with_annulled):
         if code not in (None, kind.code):
             continue
         for about in abouts:

@@ -15,8 +15,9 @@ from services.portal.core.documents.blocks import (
     Paragraph,
     Signature,
     Table,
+    Title,
 )
-from services.portal.core.documents.body import list_with_introduction
+from services.portal.core.documents.body import end_with_full_stop, list_with_introduction
 from services.portal.core.documents.dates import format_date, format_time
 from services.portal.core.documents.meetings import (
     conference_place,
@@ -84,7 +85,25 @@ def _opening_blocks(data: DocumentData, minutes: CountingMinutes) -> tuple[Block
         about += f", vòng {ballot.round}"
     counted = data.as_of_date(ballot_time(ballot, minutes.conference), minutes.rulebook)
     number = record_number((ballot.recorded and ballot.recorded.record) or "")
-    return cluster_document_opening(counted, "BB", "BIÊN BẢN", about, dated=True, number=number)
+    blocks: list[Block] = []
+    for block in cluster_document_opening(
+        counted, "BB", "BIÊN BẢN", about, dated=True, number=number
+    ):
+        blocks.append(block)
+        if isinstance(block, Title) and ballot.state == "void":
+            blocks.append(_void_notice(minutes))
+    return tuple(blocks)
+
+
+def _void_notice(minutes: CountingMinutes) -> Paragraph:
+    ballot = minutes.ballot
+    text = "Cuộc bỏ phiếu này không có kết quả."
+    if ballot.annulled:
+        text = f"Cơ quan chủ trì đã hủy cuộc bỏ phiếu này {format_date(ballot.annulled)}."
+    text += " Biên bản chỉ lưu để đối chiếu, không dùng làm căn cứ."
+    if ballot.annulled and ballot.void_reason:
+        text += end_with_full_stop(f" Lý do: {ballot.void_reason}")
+    return Paragraph(text, "ĐÃ HỦY:")
 
 
 def record_number(record: str) -> str:
@@ -486,6 +505,22 @@ class _MinutesBodyBuilder:
 
 
 def finished_ballots(data: DocumentData) -> list[str]:
-    """Return the ballots that are decided or void."""
+    """Return the decided ballots, and then the void ones."""
     rows = data.read.rows(ballots, cycle=data.cycle)
-    return [row["ballot"] for row in rows if row["state"] in ("decided", "void")]
+    return [row["ballot"] for state in ("decided", "void") for row in rows if row["state"] == state]
+
+
+def annulled_ballots(data: DocumentData) -> list[str]:
+    return [row["ballot"] for row in data.read.rows(ballots, cycle=data.cycle) if row["annulled"]]
+
+
+def record_label(data: DocumentData, ballot: str) -> str:
+    """Return the name under which a ballot's record is listed, which says if the ballot is void."""
+    formatter = data.formatter
+    name = formatter.ballot_name(data.cycle, ballot)
+    [row] = data.read.rows(ballots, cycle=data.cycle, ballot=ballot)
+    if row["annulled"]:
+        return f"{name} ({formatter.t('đã hủy', 'annulled')})"
+    if row["state"] == "void":
+        return f"{name} ({formatter.t('đã hủy', 'void')})"
+    return name
