@@ -258,3 +258,55 @@ def test_a_live_conference_elects_a_chair_who_then_records_a_paper_report(
         for person in (chair, member):
             person.page.goto("about:blank")
     errors[:] = [error for error in errors if not POLLING.search(error)]
+
+
+def test_a_mistyped_paper_count_is_reviewed_annulled_and_entered_again(new_page, errors, tmp_path):
+    with ThreadPoolExecutor() as thread:
+        office = thread.submit(
+            asyncio.run, ranked_cluster(tmp_path, this_year() - 1, ONE_FLAG)
+        ).result()
+    unit = office.unit("AA")
+    with office.desk:
+        chair = Attendee(new_page(), PHONE, unit)
+        page = chair.page
+        review = page.get_by_role("dialog")
+
+        def enter(winner, loser):
+            chair.step.get_by_label(f"Đơn vị {winner}, tán thành").fill("4")
+            chair.step.get_by_label(f"Đơn vị {loser}, tán thành").fill("1")
+            chair.step.get_by_label("biên bản kiểm phiếu").fill("01/BB-KP")
+            page.reload()
+            chair.signs("Xem lại kết quả")
+            expect(review).to_contain_text(f"Được chọn: Đơn vị {winner}")
+
+        chair.go("Màn hình hội nghị")
+        chair.signs("Ký và khai mạc")
+        chair.signs("Ký thông qua điểm và xếp hạng")
+        chair.go("Bỏ phiếu kín bằng phiếu giấy")
+        enter("CC", "BB")
+        chair.look("review")
+        assert barriers(page) == []
+        review.get_by_role("button", name="Sửa số phiếu").click()
+        enter("BB", "CC")
+        review.get_by_role("button", name="Ký và công bố").click()
+        expect(chair.stage).to_contain_text("✓ BB 4/5")
+        page.get_by_text("Kết quả đã công bố bị sai?").click()
+        chair.look("request")
+        request = page.get_by_label("Lời đề nghị").input_value()
+
+        authority = Attendee(new_page(), PROJECTOR, office)
+        authority.page.goto(request.split()[-1])
+        authority.go("Hủy cuộc bỏ phiếu")
+        authority.page.locator("[name=reason]").fill("Gõ nhầm số phiếu")
+        authority.look("annulment")
+        authority.page.locator("main form button.main:visible").first.click()
+        authority.page.locator("#sign").click()
+
+        chair.sees("Lần bỏ phiếu trước đã bị hủy")
+        expect(chair.step.get_by_label("Đơn vị BB, tán thành")).to_be_empty()
+        enter("CC", "BB")
+        review.get_by_role("button", name="Ký và công bố").click()
+        expect(chair.stage).to_contain_text("✓ CC 4/5")
+        for person in (chair, authority):
+            person.page.goto("about:blank")
+    errors[:] = [error for error in errors if not POLLING.search(error)]

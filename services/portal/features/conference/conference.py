@@ -120,6 +120,11 @@ class ConferenceView:
         return 0 if conference is None else len(conference.present) + len(conference.remote)
 
     @property
+    def ballots(self) -> list[Ballot]:
+        """The ballots that are not void."""
+        return [full.ballot for matter in self.matters for full in matter.ballots]
+
+    @property
     def current_ballot(self) -> BallotDetails | None:
         """The current ballot: the open one, or else the most recent."""
         ballots = [full for matter in self.matters for full in matter.ballots]

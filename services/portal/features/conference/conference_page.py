@@ -10,6 +10,7 @@ from fastapi.responses import HTMLResponse, JSONResponse, RedirectResponse
 
 from services.access.guard import READER
 from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.held_keys import held_authority_kid
 from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages, read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
@@ -214,6 +215,8 @@ class _ConferencePage(DeskPages):
             for_all=hall.render_once,
             latest_result=lambda: latest_result_position(request.read, cycle=cycle),
             join=join,
+            site_address=site,
+            holds_authority_key=bool(held_authority_kid(screen.year.registry)),
             may_record=request.code in {of_year.authority, *view.led.units, *recorders},
             qr=qr_code(join, formatter.t("Mã QR của địa chỉ này", "QR code of this address")),
             agree=ballot_counts_match,

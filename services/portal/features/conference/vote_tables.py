@@ -105,9 +105,13 @@ def count_tables(
         note += year.t(f". Bằng phiếu, phân định theo {by}", f". Equal in votes, decided by {by}")
     if outdated:
         note = f"⚠ {outdated}. {note}"
-    return [
-        table._replace(rows=[*table.rows, *details], note=note, links=[link] if is_public else [])
-    ]
+    links = []
+    if is_public:
+        links.append(link)
+        if not year.frame.closed and not session.lock_reason:
+            label = year.t("Kết quả đã công bố bị sai?", "Is an announced result wrong?")
+            links.append((label, year.desk_url(f"hoi-nghi/{year.cycle}#annulling")))
+    return [table._replace(rows=[*table.rows, *details], note=note, links=links)]
 
 
 def count_effects(year: YearEditor, session: Session, count: Count, name: str) -> list[Table]:

@@ -17,7 +17,8 @@ def rules(event):
 
 async def test_one_choice_sets_all_questions_and_other_edits_keep_their_differences(tmp_path):
     office = new_cluster(tmp_path)
-    await office.sign({key: text for key, text in RANKED.items() if not key.startswith("diem/")})
+    scoring = ("diem/", "cum-cham/", "tu-cham/")
+    await office.sign({key: text for key, text in RANKED.items() if not key.startswith(scoring)})
     assert "hội nghị chờ hết giờ" in text_of(await office.tab("quy-che", {}))
     event = await planned_rulebook(office, {KEY: "first"})
     assert set(rules(event)) == {"first"}

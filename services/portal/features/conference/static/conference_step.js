@@ -8,6 +8,8 @@ import { openStoredKey } from "./keys.js";
 import { refresh, whilePaused } from "./live.js";
 import { linkRefusal, sentences } from "./problems.js";
 import { offerUnsavedReceipts } from "./receipt_export.js";
+import { showReview } from "./step_review.js";
+import "./typed_count.js";
 
 const TICK_MS = 250;
 const CATCH_UP_MS = 15_000;
@@ -43,8 +45,8 @@ async function plan(body) {
   return { error: t("Máy chủ chưa trả lời nên chưa ký gì. Hãy bấm lại.", "The server did not answer, so nothing was signed. Press again.") };
 }
 
-/** Sign and send a step. Return the log position that it reached, or why it stopped. */
-async function send(fields) {
+/** Sign and send a step. Return the log position that it reached, why it stopped, or a review to confirm first. */
+async function send(fields, confirmed) {
   const key = await openStoredKey(root);
   if (key?.source !== source) {
     askKey();
@@ -53,6 +55,8 @@ async function send(fields) {
   if (key.use === "prepare") return { error: t("Khóa của anh chị chỉ để soạn, không ký được.", "Your key can prepare drafts but not sign.") };
   const planned = await plan(fields);
   if (planned.error) return planned;
+  // The log may have changed the outcome since the visitor confirmed it.
+  if (JSON.stringify(planned.review) !== JSON.stringify(confirmed)) return { review: planned.review };
   const sender = new BatchSender(origin, planned.events);
   try {
     await sender.send(key, () => {});
@@ -64,11 +68,15 @@ async function send(fields) {
   }
 }
 
-async function takeStep({ form, name, value }) {
+async function takeStep({ form, name, value }, confirmed) {
   const fields = new URLSearchParams(new FormData(form));
   if (name) fields.set(name, value);
-  report(form, t("Đang ký và nộp…", "Signing and sending…"));
-  const { position = 0, error, field, failure } = await whilePaused(() => send(fields));
+  report(form, t("Đang xử lý…", "Working…"));
+  const { position = 0, error, field, failure, review } = await whilePaused(() => send(fields, confirmed));
+  if (review) {
+    report(form, "");
+    return review;
+  }
   const until = Date.now() + CATCH_UP_MS;
   while ((await refresh()) < position && Date.now() < until) await new Promise((resolve) => setTimeout(resolve, TICK_MS));
   const status = report(form, error ?? "", error ? "fault" : "");
@@ -81,6 +89,22 @@ async function takeStep({ form, name, value }) {
     document.getElementById("step-title")?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }
+  return null;
+}
+
+async function press(button, confirmed) {
+  isSending = true;
+  place.setAttribute("aria-busy", "true");
+  updateButton();
+  const review = await takeStep(button, confirmed).finally(() => {
+    isSending = false;
+    place.removeAttribute("aria-busy");
+    updateButton();
+  });
+  if (review === null) return;
+  // The dialog gives the focus back to this button, which lost it while it was disabled.
+  button.focus();
+  showReview(review, () => press(button, review));
 }
 
 /** Raise every hand of a group for one nominee, or lower them if all are raised. */
@@ -93,21 +117,12 @@ function toggleHands(button) {
   }
 }
 
-place.addEventListener("click", async ({ target, detail }) => {
+place.addEventListener("click", ({ target, detail }) => {
   const button = target.closest("button");
   if (button?.dataset.all) toggleHands(button);
   // The second click of a double click could land on the next step's button.
   if (!button?.matches('#first, [name="step"]') || isSending || detail > 1) return;
-  isSending = true;
-  place.setAttribute("aria-busy", "true");
-  updateButton();
-  try {
-    await takeStep(button);
-  } finally {
-    isSending = false;
-    place.removeAttribute("aria-busy");
-    updateButton();
-  }
+  press(button);
 });
 // The Enter key in a field signs nothing.
 place.addEventListener("submit", (event) => event.preventDefault());

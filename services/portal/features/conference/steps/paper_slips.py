@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Final, get_args
 
+from services.ballots import queries as ballots
 from services.portal.core.workspace.facts import Fault
-from services.portal.features.conference.steps.step import Step
+from services.portal.features.conference.steps.step import Review, Step
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from services.ballots.queries import AgendaItem, NextVote
     from services.portal.core.workspace.cells import Cell
@@ -54,7 +56,7 @@ def count_step(
     answers = {"yes": t("tán thành", "for")}
     if item.question.form != "choose":
         answers["no"] = t("không tán thành", "against")
-    cells: list[Cell] = []
+    rows: dict[str, list[Cell]] = {}
     required = [issued, returned, record]
     faults = []
     marks = {}
@@ -63,7 +65,7 @@ def count_step(
             answer: screen.cell(f"{answer}/{unit}", "whole", f"{screen.name(unit)}, {label}")
             for answer, label in answers.items()
         }
-        cells.extend(row.values())
+        rows[unit] = [*row.values()]
         counts = {answer: cell.value for answer, cell in row.items() if cell.value is not None}
         if counts or vote.previous:
             required.extend(row.values())
@@ -71,7 +73,7 @@ def count_step(
         if counts and sum(counts.values()) > valid:
             faults.append(Fault(row["yes"], _TOO_MANY))
     if not marks:
-        faults.append(Fault(cells[0], _NO_COUNT))
+        faults.append(Fault(rows[units[0]][0], _NO_COUNT))
     chosen = sum(counts.get("yes", 0) for counts in marks.values())
     if item.question.form == "choose" and chosen > valid * vote.places:
         faults.append(Fault(required[-1], _too_many_choices(chosen, valid, vote.places)))
@@ -104,16 +106,55 @@ def count_step(
                 "Enter the votes both for and against, even if 0. The record counts the remaining valid slips as “no opinion”.",
             )
         )
+    fields = [issued, returned, *spoiled.values(), record]
     return Step(
         name=f"count {item.question.about} {name}",
         title=title,
         notes=notes,
-        units=cells,
+        counts=rows,
+        answers=[label.capitalize() for label in answers.values()],
         legend=t(
             "Số phiếu của từng đơn vị (để trống nếu không có tên trên phiếu)",
             "Each unit's votes (blank if it is not on the slip)",
         ),
-        fields=[issued, returned, *spoiled.values(), record],
-        button=t("Ký và công bố kết quả", "Sign and show the result"),
+        fields=fields,
+        button=t("Xem lại kết quả", "Review the result"),
         facts=[*faults, recorded],
+        review=partial(_review, screen, title, name, rows, fields),
     )
+
+
+def _review(
+    screen: Screen,
+    title: str,
+    name: str,
+    rows: Mapping[str, Sequence[Cell]],
+    fields: Sequence[Cell],
+) -> Review:
+    """Read the outcome from the judge's dry run, so that it is the one that the signature gives."""
+    state = ballots.YearEndState(screen.year.ledger.ballots, screen.year.cycle, screen.request.now)
+    ballot = next(one for one in state.ballots if one.name == name)
+    counts = [cell for row in rows.values() for cell in row]
+    figures = [f"{cell.label}: {cell.text}" for cell in (*counts, *fields) if cell.text]
+    if blank := screen.names(rows.keys() - set(ballot.nominees)):
+        figures.append(f"{screen.t('Không có tên trên phiếu', 'Not on the slip')}: {blank}")
+    return Review(title, _describe_outcome(screen, ballot), figures)
+
+
+def _describe_outcome(screen: Screen, ballot: ballots.Ballot) -> list[str]:
+    t = screen.t
+    if ballot.outcome is None:
+        void = t(
+            "Không đủ số đơn vị bỏ phiếu, nên cuộc bỏ phiếu không có giá trị.",
+            "Too few units voted, so this ballot would be void.",
+        )
+        return [void]
+    lines = [f"{t('Được chọn', 'Chosen')}: {screen.name(unit)}" for unit in ballot.outcome.passed]
+    if not lines:
+        lines.append(t("Chưa đơn vị nào được chọn.", "Nobody is chosen."))
+    if ballot.ordered:
+        again = t("Bỏ phiếu lại giữa", "To be voted again among")
+        lines.append(f"{again}: {screen.names(ballot.ordered.among)}")
+    if ballot.tied_nominees:
+        lines.append(f"{t('Bằng phiếu', 'Equal in votes')}: {screen.names(ballot.tied_nominees)}")
+    return lines

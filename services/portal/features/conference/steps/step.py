@@ -21,7 +21,7 @@ from thidua.contracts.ballots import VoteCast, VoteCorrected
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
     from datetime import datetime
 
     from services.portal.core.desk.request_context import DeskRequest
@@ -52,6 +52,14 @@ class HandRow(NamedTuple):
         return {nominee: cell.text for nominee, cell in self.cells.items() if cell.value}
 
 
+class Review(NamedTuple):
+    """The outcome that a step would announce, and the figures that give it."""
+
+    title: str
+    outcome: list[str]
+    figures: list[str]
+
+
 @dataclass(frozen=True, kw_only=True)
 class Step:
     """What the visitor does next. Its main button signs the ``facts`` or follows ``link``; without either, it only informs."""
@@ -64,6 +72,9 @@ class Step:
     units: Sequence[Cell] = ()
     """A cell for each unit, under the heading ``legend``."""
     legend: str = ""
+    counts: Mapping[str, Sequence[Cell]] = field(default_factory=dict)
+    """Each unit's row of a paper count, with a column for each of the ``answers``."""
+    answers: Sequence[str] = ()
     decision: Cell | None = None
     """A choice whose options are sentences, which are all shown."""
     ranking: Ranking | None = None
@@ -74,6 +85,8 @@ class Step:
     nominees: Sequence[str] = ()
     button: str = ""
     facts: Sequence[Fact | Fault] = ()
+    review: Callable[[], Review] | None = None
+    """Builds, once the ``facts`` are planned, what the visitor has to confirm before they are signed."""
     is_next_year: bool = False
     not_before: datetime | None = None
     link: Link | None = None
@@ -188,7 +201,7 @@ class Screen:
 
 
 def plan_step(screen: Screen, step: Step | None) -> dict[str, Any]:
-    """Return the ``events`` of the posted step for the browser to sign, or an ``error`` and the ``field`` that it concerns."""
+    """Return the posted step's ``events`` to sign and any ``review``, or an ``error`` and the ``field`` that it concerns."""
     year = screen.year
     shown = screen.cell(STEP_FIELD, "line", "")
     if step is None or not step.button or shown.value != step.name:
@@ -212,7 +225,10 @@ def plan_step(screen: Screen, step: Step | None) -> dict[str, Any]:
         planner.plan([], [fact._replace(cells=[shown]) if isinstance(fact, Fact) else fact])
         if error := _first_error(year):
             return error
-    return {"events": envelopes_for_browser(planner.batch)}
+    answer: dict[str, Any] = {"events": envelopes_for_browser(planner.batch)}
+    if step.review:
+        answer["review"] = step.review()._asdict()
+    return answer
 
 
 def _first_error(year: YearEditor) -> dict[str, str] | None:

@@ -1,0 +1,26 @@
+/** The dialog that names a count's winners before it is signed. */
+
+const dialog = document.getElementById("review");
+let onConfirmed = null;
+
+function fill(id, lines) {
+  const items = lines.map((textContent) => Object.assign(document.createElement("li"), { textContent }));
+  document.getElementById(id).replaceChildren(...items);
+}
+
+/** Show a review, and call `confirmed` if the visitor chooses to sign. */
+export function showReview({ title, outcome, figures }, confirmed) {
+  onConfirmed = confirmed;
+  dialog.querySelector("h2 span").textContent = title;
+  fill("review-outcome", outcome);
+  fill("review-figures", figures);
+  dialog.showModal();
+}
+
+document.getElementById("review-back").addEventListener("click", () => dialog.close());
+document.getElementById("review-sign").addEventListener("click", ({ detail }) => {
+  // The second click of a double click that opened the dialog could land here.
+  if (detail > 1) return;
+  dialog.close();
+  onConfirmed();
+});
