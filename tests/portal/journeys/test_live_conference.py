@@ -20,12 +20,17 @@ from tests.portal.support.sitting import open_keys
 from tests.shared.browser.axe import barriers
 from tests.support.clock import real_now, this_year
 from thidua.contracts import units as u
+from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.page
 
 PROJECTOR = {"width": 1280, "height": 720}
 PHONE = {"width": 360, "height": 740}
 CHECKING_SECONDS = 30
+WAS_JUST_SEEN = """async () => {
+  const [{ keys }] = await (await import("/ban-lam-viec/tep/store.js")).everything("open");
+  return Date.now() - keys[0].attending?.seen < 60_000;
+}"""
 
 
 class Attendee(hand_over.Clerk):
@@ -70,6 +75,12 @@ class Attendee(hand_over.Clerk):
         expect(self.page.locator("#receipt .own-vote li > span")).to_have_text(
             [f"Tán thành {nominee}."]
         )
+
+    def listens_to_speeches(self):
+        """Only watch the screen, for longer than a key may otherwise be idle."""
+        for minutes in (28, 3, 3):
+            self.page.clock.fast_forward(minutes * 60_000)
+            wait_until(lambda: self.page.evaluate(WAS_JUST_SEEN), "the screen counts as watched")
 
     def spent(self):
         """Return the clicks and signatures since the last call."""
@@ -217,6 +228,7 @@ def sign_pledge_and_close(chair, elected, member):
         person.sees("Các đơn vị đoàn kết")
         person.signs("Ký giao ước")
     chair.sees("Chưa ký: Đơn vị BB, Đơn vị EE")
+    expect(chair.stage).to_contain_text("Đang chờ: BB, EE")
     chair.go("chuyển sang: Bế mạc")
     chair.signs("Ký và bế mạc")
     expect(chair.stage).to_contain_text(f"Cụm trưởng {this_year()}: ✓ CC")
@@ -307,6 +319,8 @@ def test_a_mistyped_paper_count_is_reviewed_annulled_and_entered_again(new_page,
         enter("CC", "BB")
         review.get_by_role("button", name="Ký và công bố").click()
         expect(chair.stage).to_contain_text("✓ CC 4/5")
+        chair.listens_to_speeches()
+        expect(page.locator("#key.open")).to_be_visible()
         for person in (chair, authority):
             person.page.goto("about:blank")
     errors[:] = [error for error in errors if not POLLING.search(error)]

@@ -176,7 +176,9 @@ class Hall:
 
     def look(self, stage, text):
         self.chair.open()
-        expect(self.chair.page.locator(f"[data-secret-stage={stage}]")).to_contain_text(text)
+        expect(self.chair.page.locator(f".floor:has([data-secret-stage={stage}])")).to_contain_text(
+            text
+        )
         fits_a_phone(self.chair.page, self.folder / f"{stage}.png")
         self.chair.put_down()
 

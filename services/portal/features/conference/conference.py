@@ -132,6 +132,14 @@ class ConferenceView:
         return ballots[-1] if ballots else None
 
     @property
+    def running_ballot(self) -> BallotDetails | None:
+        """The current ballot, if it is open."""
+        current = self.current_ballot
+        if current and current.ballot.state == "open":
+            return current
+        return None
+
+    @property
     def decided_ballots(self) -> list[Ballot]:
         """The decided ballots in log order, without those that chose nobody and were followed by another result."""
         shown: list[Ballot] = []

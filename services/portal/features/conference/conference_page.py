@@ -23,6 +23,7 @@ from services.portal.features.conference.conference import (
     group_by_step,
 )
 from services.portal.features.conference.hall import HallCache
+from services.portal.features.conference.headline import choose_headline
 from services.portal.features.conference.own_vote import own_votes, time_to_vote_after_leaving
 from services.portal.features.conference.steps.agenda import Agenda
 from services.portal.features.conference.steps.meeting import (
@@ -203,6 +204,7 @@ class _ConferencePage(DeskPages):
         has_attendance = screen.is_in_session and screen.conference.attending
         recorders = ledger.frame(cycle).recording.recorders
         join = f"{site}{formatter.root}{ROOT}{_JOIN}/{cycle}"
+        agenda = Agenda(screen, start, way)
         return self.render_page(
             "conference.html",
             f"{ROOT}/{request.code}/hoi-nghi/{cycle}",
@@ -227,7 +229,9 @@ class _ConferencePage(DeskPages):
                 step: [(task, task_title(task, request.display_names(task))) for task in tasks]
                 for step, tasks in group_by_step(screen.all_tasks(), cycle, view).items()
             },
-            agenda=Agenda(screen, start, way),
+            agenda=agenda,
+            headline=choose_headline(screen, agenda, view, hall.announcement),
+            keepers=hall.keepers,
             secrets=[one for one in hall.state.secret_ballots if one.stage != "unused"],
             secret_tasks=secret_tasks(request, cycle, hall.state),
             closing_rule=closing_rule,

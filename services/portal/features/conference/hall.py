@@ -10,7 +10,9 @@ import threading
 from typing import TYPE_CHECKING
 
 from services.ballots import queries as ballots
+from services.portal.features.conference.authority_shares import keepers_of_ballot
 from services.portal.features.conference.conference import conference_view, shorten_names
+from services.portal.features.conference.headline import read_announcement
 from thidua.clock import local_day
 
 if TYPE_CHECKING:
@@ -31,6 +33,11 @@ class Hall:
         self.view = conference_view(request.read, cycle, members)
         self.short_names = shorten_names({unit: request.formatter.name(unit) for unit in members})
         self.state = ballots.YearEndState(ledger.ballots, cycle, request.now)
+        self.announcement = read_announcement(request.read, cycle, self.view)
+        self.keepers = {
+            secret.draft.ballot: keepers_of_ballot(request, cycle, secret.draft)
+            for secret in self.state.secret_ballots
+        }
         self._parts: dict[str, Markup] = {}
 
     def render_once(self, name: str, caller: Callable[[], Markup]) -> Markup:

@@ -38,6 +38,7 @@ from services.portal.features.voting.counting_minutes import (
     slips_returned,
 )
 from services.reporting.projections.secret_ballots.secret_queries import registered_units
+from services.reporting.projections.secret_ballots.share_keepers import share_keepers
 from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import parse_instant
 
@@ -273,6 +274,9 @@ class _MinutesBodyBuilder:
         part = "đã tham gia mở tổng" if holder.took_part else "không tham gia mở tổng"
         source = self.formatter.source_name(holder.source)
         person = self.data.details.person(f"giu-khoa-{holder.owner}", f"Người giữ khóa: {source}")
+        keepers = share_keepers(self.data.read, self.data.cycle, self.ballot.ballot)
+        if keeper := keepers.get(holder.owner):
+            source += f" (khóa do {keeper} giữ)"
         return f"{holder.owner}. {source}, {person}: {part}"
 
     def _add_question(self) -> None:

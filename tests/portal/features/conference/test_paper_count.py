@@ -51,6 +51,7 @@ async def test_an_annulled_count_is_marked_and_filed_in_no_dossier(authority, ch
     assert await part(authority.unit("DD"), "annulment") == ""
     data = {"event": "ballot-opened", "item": {"ballot": "phieu-1"}, "reason": "Gõ nhầm"}
     authority.send([{"type": b.BallotEventWithdrawn.TYPE, "subject": CYCLE, "data": data}])
+    assert "Cờ thi đua của Bộ Đang chờ: AA" in await part(chair, "stage", "?chieu=1")
     await take(chair, count(BB=1, CC=4))
     await take(chair, item="Closing")
 

@@ -24,6 +24,7 @@ from tests.support.clock import LAST_YEAR, real_now
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
+from thidua.contracts import units as u
 from thidua.voting.election import read_election
 from thidua.voting.tally import tally_in
 
@@ -159,10 +160,7 @@ async def test_each_stage_is_a_task_of_those_whom_it_awaits(offices, clock):
     assert await duties(authority) == ["decrypting"]
     await devices.decrypt(1, 3)
     assert await duties(authority) == []
-    assert (
-        "người giữ khóa của: CC, DD . Cần thêm 1 phần khóa trong số các phần của CC, DD."
-        in await part(chair, "secret")
-    )
+    assert "Cần thêm 1 phần khóa trong số các phần của CC, DD." in await part(chair, "secret")
     await devices.decrypt(4)
     assert "không được bỏ phiếu: Đơn vị EE." in await counting_record(chair, "phieu-1")
     assert "không góp khóa: Đơn vị DD;" in await shown(chair, "deputy&cach=dien-tu")
@@ -278,3 +276,50 @@ async def test_a_paper_count_assumes_no_votes_against_and_explains_its_places(of
     assert events["vote-recorded"]["marks"] == {"CC": {"yes": 4, "no": 0, "none": 1}}
     record = await counting_record(chair, "phieu-1")
     assert "số lượng đề nghị: 1 (bằng số đơn vị trong danh sách)." in record
+
+
+async def test_a_result_is_the_headline_only_until_the_next_item_begins(offices, clock):
+    chair = await in_session(offices)
+
+    async def projected():
+        return await part(chair, "stage", "?chieu=1")
+
+    assert "Cờ thi đua của Bộ Đang chờ: AA" in await projected()
+    await take(chair, {"yes/CC": "5", "no/CC": "0", "record": "Số 3/BB-KP"}, "co-bo&cach=giay")
+    assert "Bầu Cụm trưởng" in await part(chair, "stage", "?muc=chair")
+    assert "Cờ thi đua của Bộ ✓ CC" in await projected()
+    await take(chair, {"unit/BB": "yes"}, "bang-khen-bo")
+    assert "Bằng khen của Bộ trưởng ✓ BB" in await projected()
+    assert "Cờ thi đua của Bộ: ✓ CC" in await part(chair, "so-far")
+    devices = await drafted(offices)
+    assert "Tạo khóa Bầu Cụm trưởng" in await projected()
+    await devices.make_key()
+    devices.confirm()
+    devices.register(*UNITS[:4])
+    assert "Đang chờ: EE" in await projected()
+    await take(chair, {"unregistered/EE": "yes"})
+    devices.vote(*UNITS[:4])
+    assert "Đang chờ: giờ đóng" in await projected()
+    clock.shift(timedelta(minutes=11))
+    await mark(chair, "remote EE")
+    await devices.decrypt(1, 3)
+    assert "Đang chờ người giữ khóa của: CC, DD" in await projected()
+
+
+async def test_the_record_keeper_that_took_the_authoritys_shares_is_named(offices):
+    chair = await in_session(offices)
+    assert "cơ quan giữ sổ" not in await shown(chair, ELECTRONIC)
+    chair.desk.publish_event(u.RecordingOfficeNamed(name_vi="Đơn vị AA"))
+    remark = "do Đơn vị AA giữ"
+    assert remark in await shown(chair, ELECTRONIC)
+    devices = await drafted(offices)
+    assert remark in await part(chair, "stage", "?chieu=1")
+    assert "Trang giữ khóa của" in await part(chair, "secret")
+    await devices.make_key()
+    chair.desk.publish_event(u.RecordingOfficeNamed(name_vi="Đơn vị BB"))
+    assert remark in await part(chair, "secret")
+    devices.confirm()
+    devices.register(*UNITS)
+    await take(chair)
+    await take(chair, item="chair&cach=huy-phieu-1")
+    assert (await counting_record(chair, "phieu-1")).count(remark) == 2

@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 # A title's code has no capital letter, so it cannot be one of these.
 _OPENING: Final = "Opening"
 _RANKING: Final = "Ranking"
-_PLEDGE: Final = "Pledge"
-_CLOSING: Final = "Closing"
+PLEDGE: Final = "Pledge"
+CLOSING: Final = "Closing"
 
 
 class Item(NamedTuple):
@@ -54,11 +54,15 @@ class Agenda:
         self._ways = {start: way}
         self.items = [*self._items()]
         self.current: Item | None = None
+        self.expected: Item | None = None
+        """The item that comes next unless the presiding unit chooses another."""
         self.following: Item | None = None
         """The item to which the presiding unit can go on without finishing the current one."""
         self.postponed: list[Item] = []
         self.can_reorder = False
         self.step = self._choose_step(start)
+        self.is_chosen = screen.presides and self.current is not None and self.current.key == start
+        """Whether the presiding unit has turned to the current item itself."""
         if not screen.is_projected:
             self.step = self._secret_step(start, way) or self.step
         self.awaits_next_year = next_year.awaits_next_year(screen.request.ledger, screen.year.cycle)
@@ -97,10 +101,8 @@ class Agenda:
         title = (
             f"{t('Giao ước năm', 'Pledge of')} {screen.year.formatter.year(screen.next_year.year)}"
         )
-        yield Item(
-            _PLEDGE, title, next_year.is_pledge_signed(screen), next_year.awaited_pledge_step
-        )
-        yield Item(_CLOSING, t("Bế mạc", "Closing"), is_closed, self._closing_step)
+        yield Item(PLEDGE, title, next_year.is_pledge_signed(screen), next_year.awaited_pledge_step)
+        yield Item(CLOSING, t("Bế mạc", "Closing"), is_closed, self._closing_step)
 
     def _vote(self, question: Question) -> Item:
         voting = self._screen.state.agenda_item(question)
@@ -170,7 +172,7 @@ class Agenda:
         screen = self._screen
         by_key = {item.key: item for item in self.items}
         if screen.conference.state == "closed" and not screen.is_projected:
-            pledge = by_key[_PLEDGE].title
+            pledge = by_key[PLEDGE].title
             return meeting.minutes_step(screen) or next_year.own_pledge_step(screen, pledge)
         if screen.year.frame.closed or screen.conference.state == "closed":
             return None
@@ -190,14 +192,15 @@ class Agenda:
             self.current = by_key[_OPENING]
             return None if screen.is_projected else self._opening_step(self.current.title)
         item, *later = (item for item in self.items[first:] if item.is_available)
+        self.expected = item
         if screen.presides or not (later or self.postponed):
             self.current = item
         self.can_reorder = screen.presides
         self.following = later[0] if later and screen.presides else None
         if screen.is_projected:
-            is_for_reading = item.key in {_RANKING, _PLEDGE}
+            is_for_reading = item.key in {_RANKING, PLEDGE}
             return item.step(screen, item.title) if item.step and is_for_reading else None
-        return self._item_step(item, by_key[_PLEDGE])
+        return self._item_step(item, by_key[PLEDGE])
 
     def _opening_step(self, title: str) -> Step:
         screen = self._screen

@@ -164,6 +164,18 @@ def _drafting_step(screen: Screen, title: str, offered: p.PledgeDraftedV3) -> St
     )
 
 
+def offices_awaited_by_pledge(screen: Screen) -> list[str]:
+    """Return who has to open the next year or name its chair, or else to present or sign its pledge."""
+    request = screen.request
+    cycle = screen.next_year.subject
+    if not screen.next_year.opened or not _has_chair(screen):
+        return [screen.authority]
+    if pledges.has_pledge(request.ledger.pledges, cycle):
+        unsigned = pledges.units_yet_to_sign(request.ledger.pledges, cycle, request.now)
+        return screen.year.formatter.sort_as_listed(unsigned)
+    return [*ballots.YearEndState(request.ledger.ballots, cycle, request.now).officers]
+
+
 def awaited_pledge_step(screen: Screen, title: str) -> Step:
     """Say whom the pledge is waiting for."""
     t = screen.t
@@ -183,14 +195,13 @@ def awaited_pledge_step(screen: Screen, title: str) -> Step:
             title=title, notes=[f"{waits} {authority}."], other_links=links_to_presiding(screen)
         )
     if pledges.has_pledge(state, frame.subject):
-        awaited = pledges.units_yet_to_sign(state, frame.subject, request.now)
         label = t("Chưa ký", "Still to sign")
     else:
-        awaited = ballots.YearEndState(request.ledger.ballots, frame.subject, request.now).officers
         label = t(
             "Đơn vị đưa bản giao ước ra ký, trên máy của mình",
             "To present the text, on its own device",
         )
+    awaited = offices_awaited_by_pledge(screen)
     notes = [f"{label}: {screen.names(awaited)}."]
     recorders = dict.fromkeys((screen.authority, *frame.recording.recorders))
     if set(awaited).intersection(screen.keyless):

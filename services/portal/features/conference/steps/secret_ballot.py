@@ -9,6 +9,10 @@ from services.ballots import queries as ballots
 from services.portal.core.forms.form_parsing import format_input, parse_local_datetime
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link
+from services.portal.features.conference.authority_shares import (
+    keepers_of_ballot,
+    keepers_of_new_key,
+)
 from services.portal.features.conference.steps.step import Step
 from services.portal.features.conference.vote_cells import question_title
 from services.portal.features.secret_ballots.secret_drafts import new_uuid
@@ -105,6 +109,8 @@ def _key_options(
             f"Dùng lại khóa trước, nếu mọi người giữ khóa đều có mặt và còn máy: {holders}.",
             f"The earlier key, if every trustee is here with her device: {holders}.",
         )
+        if keepers := keepers_of_ballot(screen.request, screen.year.cycle, kept):
+            options["kept"] += _keeper_warning(screen, keepers)
         if absent := ", ".join(map(screen.name, screen.state.absent_from_last_decryption(kept))):
             options["kept"] += t(
                 f" Lần trước không góp khóa: {absent}; hãy hỏi lại xem người và máy còn ở đây không.",
@@ -114,12 +120,22 @@ def _key_options(
         f"Khóa mới: {authority} (hai phần) và ba đơn vị dưới đây. Mở kết quả cần cơ quan này và hai đơn vị.",
         f"A new key: {authority} (two shares) and the three units below. Decrypting needs that office and two units.",
     )
+    if keepers := keepers_of_new_key(screen.request, screen.authority):
+        options["both"] += _keeper_warning(screen, keepers)
     if allows_one_group:
         options["units"] = t(
             "Khóa mới: chỉ ba đơn vị dưới đây, trong đó nhiều nhất một đơn vị có tên trên phiếu. Hai trong ba đơn vị này thông đồng thì đọc được từng phiếu.",
             "A new key: only the three units below, with at most one nominee among them. Any two of them could together read each vote.",
         )
     return options
+
+
+def _keeper_warning(screen: Screen, keepers: str) -> str:
+    authority = screen.name(screen.authority)
+    return screen.t(
+        f" Lưu ý: các phần khóa của {authority} {keepers}, vì cơ quan giữ sổ dùng khóa ký của cơ quan chủ trì.",
+        f" Note that the shares of {authority} are {keepers}, because the record keeper has the authority's signing key.",
+    )
 
 
 def closing_rule(secret: ballots.SecretProgress, t: Callable[[str, str], str]) -> str:

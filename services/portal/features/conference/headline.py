@@ -1,0 +1,118 @@
+"""The headline of a conference in session: the current item and whom it waits for, or the result just announced."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.portal.features.conference.steps.agenda import CLOSING, PLEDGE
+from services.portal.features.conference.steps.next_year import offices_awaited_by_pledge
+from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.pledge.pledges import drafts, signatures
+from services.reporting.projections.secret_ballots.secret_ballots import credentials, elections
+from services.reporting.projections.voting.ballots import ballots
+from services.reporting.projections.voting.outdated import annulments
+from services.reporting.projections.voting.ties import ties
+from thidua.contracts.base import next_year
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from services.ballots.queries import SecretProgress
+    from services.portal.features.conference.conference import ConferenceView
+    from services.portal.features.conference.steps.agenda import Agenda
+    from services.portal.features.conference.steps.step import Screen
+    from services.reporting.projections.voting.ballot_queries import BallotDetails
+    from services.reporting.snapshot import ReadSnapshot
+
+
+class Result(NamedTuple):
+    """An announced result. One without a ``ballot`` was agreed by consent."""
+
+    position: int
+    about: str
+    ballot: BallotDetails | None = None
+
+
+class Announcement(NamedTuple):
+    """The latest result, and the agenda's items in which units have acted since."""
+
+    result: Result
+    items_since: frozenset[str]
+
+
+class Headline(NamedTuple):
+    """A ``ballot`` that runs or was just decided, a title that was just ``agreed``, or else the item named ``title``."""
+
+    ballot: BallotDetails | None = None
+    agreed: str = ""
+    title: str = ""
+    awaited: Sequence[str] = ()
+    secret: SecretProgress | None = None
+
+
+def read_announcement(read: ReadSnapshot, cycle: str, view: ConferenceView) -> Announcement | None:
+    """Return the latest result, unless a sitting or another vote has begun since."""
+    if view.running_ballot:
+        return None
+    result = max(_results(read, cycle, view), key=lambda one: one.position, default=None)
+    if result is None:
+        return None
+    beginnings = (
+        *read.values(conferences, "opened_at", cycle=cycle),
+        *read.values(ballots, "position", cycle=cycle),
+        *read.values(elections, "position", cycle=cycle),
+        *read.values(annulments, "decided_at", cycle=cycle),
+    )
+    if any(position and position > result.position for (position,) in beginnings):
+        return None
+    questions = dict(read.values(elections, "ballot", "about", cycle=cycle))
+    registrations = read.values(credentials, "ballot", "position", cycle=cycle)
+    items = {questions[ballot] for ballot, position in registrations if position > result.position}
+    for table in (drafts, signatures):
+        acts = read.values(table, "position", cycle=next_year(cycle, view.year + 1))
+        if any(position and position > result.position for (position,) in acts):
+            items |= {PLEDGE, CLOSING}
+    return Announcement(result, frozenset(items))
+
+
+def _results(read: ReadSnapshot, cycle: str, view: ConferenceView) -> Iterator[Result]:
+    settled = dict(read.values(ties, "ballot", "decided_at", cycle=cycle))
+    for matter in view.matters:
+        for full in matter.ballots:
+            if position := settled.get(full.ballot.ballot) or full.ballot.decided_at:
+                yield Result(position, matter.about, full)
+    for award in read_awards(read, cycle).rows:
+        if award.proposal_position and award.unit in view.consent.get(award.award, ()):
+            yield Result(award.proposal_position, award.award)
+
+
+def choose_headline(
+    screen: Screen, agenda: Agenda, view: ConferenceView, announcement: Announcement | None
+) -> Headline:
+    """Return the visitor's headline. A conference that is not in session has an empty one."""
+    if not screen.is_in_session:
+        return Headline()
+    secrets = [one for one in screen.state.secret_ballots if one.stage != "unused"]
+    if view.running_ballot:
+        return Headline(ballot=view.running_ballot)
+    item = agenda.current or agenda.expected
+    if item is None:
+        return Headline()
+    if announcement and item.key not in announcement.items_since:
+        result = announcement.result
+        if result.about == item.key or not agenda.is_chosen:
+            if result.ballot:
+                return Headline(ballot=result.ballot)
+            return Headline(agreed=result.about)
+    for secret in reversed(secrets):
+        if secret.draft.about == item.key:
+            return Headline(title=item.title, awaited=_awaited_by(screen, secret), secret=secret)
+    if item.key == PLEDGE:
+        return Headline(title=item.title, awaited=offices_awaited_by_pledge(screen))
+    return Headline(title=item.title, awaited=[*filter(None, [screen.conference.presiding])])
+
+
+def _awaited_by(screen: Screen, secret: SecretProgress) -> Sequence[str]:
+    voters = screen.year.formatter.sort_as_listed(secret.awaited_voters)
+    return secret.awaited_trustees or voters or secret.leaders[:1]
