@@ -170,6 +170,10 @@ def written_at(data: DocumentData) -> int:
 
 
 def _annulled_in_session(data: DocumentData) -> set[str]:
+    conference = find_conference(data)
+    if conference is None or conference.recorded_afterwards:
+        # The hall never saw a mistake that was made in copying its papers.
+        return set()
     end = written_at(data) or sys.maxsize
     rows = data.read.rows(annulments, cycle=data.cycle, kind=BallotOpened.word())
     return {row["ballot"] for row in rows if row["position"] < end}

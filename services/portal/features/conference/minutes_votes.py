@@ -46,7 +46,7 @@ def describe_ballot(data: DocumentData, ballot: Ballot) -> list[Block]:
         end_with_full_stop(f"Cuộc bỏ phiếu này đã bị hủy. Lý do: {ballot.void_reason}")
     )
     if ballot.valid is None and ballot.annulled and ballot.recorded:
-        text = f"Trong hội nghị, cơ quan chủ trì đã hủy kết quả công bố trước đó. Lý do: {ballot.void_reason}"
+        text = f"Cơ quan chủ trì đã hủy kết quả công bố trước đó. Lý do: {ballot.void_reason}"
         return [Paragraph(end_with_full_stop(text), f"{name} (kết quả đã hủy):")]
     if ballot.valid is None:
         text = no_result.text if ballot.state == "void" else "Chưa có kết quả."

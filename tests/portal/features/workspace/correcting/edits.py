@@ -232,6 +232,7 @@ DECISIVE = [
     *cell(f"bieu-quyet/{MERIT}/co", "yes"),
     *cell("quy-che/tan-thanh", "2/5", "2/3"),
     *cell("quy-che/gio-tay", ""),
+    *cell("quy-che/bo-phieu-lai", "first"),
     *cell("quy-dinh/reward_step", "1000000"),
     *cell("quy-che/diem-thong-nhat", ""),
     *cell("tieu-chi/1.2/diem", "28"),
