@@ -1,6 +1,6 @@
 /** The dialog that names a count's winners before it is signed. */
 
-const dialog = document.getElementById("review");
+const dialog = document.getElementById("count-review");
 let onConfirmed = null;
 
 function fill(id, lines) {
