@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from services.reporting.progress import OUTSTANDING
+from services.reporting.projections.year.board import reached_milestones
+from services.reporting.seasons import read_seasons
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
     from services.reporting.progress import Board
+    from services.reporting.snapshot import ReadSnapshot
 
 
 class _StageDefinition(NamedTuple):
@@ -61,13 +65,28 @@ def _stages_in_use(unused: Collection[str]) -> dict[str, _StageDefinition]:
     }
 
 
+def read_stages(
+    read: ReadSnapshot, board: Board, unused: Collection[str], *, closed: bool = False
+) -> list[Stage]:
+    """Return the stages of a board's year on the board's day."""
+    early = read_seasons(read, board.cycle).early_steps(date.fromisoformat(board.today))
+    reached = reached_milestones(read, board.cycle)
+    return cycle_stages(board, reached, unused, early=early, closed=closed)
+
+
 def cycle_stages(
-    board: Board, milestones: Collection[str], unused: Collection[str] = (), *, closed: bool = False
+    board: Board,
+    milestones: Collection[str],
+    unused: Collection[str] = (),
+    *,
+    early: Collection[str] = (),
+    closed: bool = False,
 ) -> list[Stage]:
     """
     Return the stages of a cycle in order, given the milestones that it has reached.
 
-    A stage whose steps are all *unused* is left out. A closed year has no current stage.
+    A stage whose steps are all *unused* is left out. A unit that takes an *early* step, whose season has not
+    come, does not begin that step's stage for the cluster. A closed year has no current stage.
     """
     stages = _stages_in_use(unused)
     current = 0
@@ -90,9 +109,10 @@ def cycle_stages(
         if code == "reports" and "cross-check" in unused:
             has_ended = has_ended and "ranking" in milestones
             current = index + 1 if "ranking" in milestones else index if is_settled else current
+        is_begun = any(cell.position for cell in cells if cell.step not in early)
         if has_ended:
             current = index + 1
-        elif any(cell.position for cell in cells) or any(n in milestones for n in stage.begun_by):
+        elif is_begun or any(n in milestones for n in stage.begun_by):
             current = max(current, index)
         if not has_ended or any(cell.state == "missed" for cell in cells):
             past.append("gap")

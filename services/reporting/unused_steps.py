@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from services.reporting.progress import PERIOD_REPORT
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.year.board import reached_milestones
+from services.reporting.projections.year.cycles import report_step_name
 from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
@@ -14,10 +15,17 @@ if TYPE_CHECKING:
 
     from services.reporting.progress import Board, Cell
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts.rulebook import ScoringTableV4
+
+_REPORT_STEPS: Final = ("half-year-report", "report", PERIOD_REPORT)
 
 
 def unused_steps(read: ReadSnapshot, board: Board) -> frozenset[str]:
-    """Return the steps that have no deadline, that no rule asks for, and that nobody has begun. Last year's pledge asks for another."""
+    """
+    Return the steps that have no deadline, that no rule asks for, and that nobody has begun.
+
+    Last year's pledge asks for another. The reports without which a year was ranked are unused too.
+    """
     book, regulation = find_rulebook(read, board.cycle), cycle_regulation(read, board.cycle)
     if book is None or regulation is None:
         return frozenset()
@@ -29,12 +37,26 @@ def unused_steps(read: ReadSnapshot, board: Board) -> frozenset[str]:
         or any(row.cell("half-year-report").due for row in board.rows),
         "cross-check": not regulation.agreed_scores,
     }
-    return frozenset(
+    unused = frozenset(
         step
         for step, is_used in is_expected.items()
         if not is_used
         and not any(row.cell(step).position or row.cell(step).until for row in board.rows)
     )
+    if "ranking" in reached:
+        return unused | _omitted_reports(board, book.rules.scoring)
+    return unused
+
+
+def _omitted_reports(board: Board, table: ScoringTableV4) -> set[str]:
+    """Return the kinds of report that no unit has, as in a year entered from paper, unless their absence cost points."""
+    sent = {cell.step for row in board.rows for cell in (*row.cells, *row.periods) if cell.position}
+    costly = {
+        report_step_name(line.ladder.report)
+        for line in table.criteria
+        if line.ladder and line.ladder.beyond < line.maximum
+    }
+    return {*_REPORT_STEPS} - sent - costly
 
 
 def _has_pledge(milestones: Collection[str]) -> bool:
@@ -53,5 +75,5 @@ def is_unsent_report(cell: Cell, unused: Collection[str]) -> bool:
     if cell.is_exempt or (cell.step == "half-year-report" and cell.until is None):
         # Without a deadline, no rule asked for it.
         return False
-    is_report = cell.step in {"half-year-report", "report", PERIOD_REPORT}
+    is_report = cell.step in _REPORT_STEPS
     return is_report and cell.state == "not-needed" and cell.step not in unused

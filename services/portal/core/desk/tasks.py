@@ -60,8 +60,15 @@ class Task:
     """Whether the progress board expects the task now, even if it has no deadline."""
     represented: str | None = None
     """The unit on whose behalf ``source`` records the event, or the authority if it records its own decision from paper."""
-    is_first: bool = False
-    """Whether the unit's other tasks depend on this one, so that it precedes those with an earlier deadline."""
+    season: date | None = None
+    """The first day of the task's season, while that day has not come."""
+    blocks: tuple[Task, ...] = ()
+    """The user's tasks that depend on this one now."""
+
+    @property
+    def is_asked(self) -> bool:
+        """Whether the task is required, and its season has come."""
+        return self.offer.is_required and self.season is None
 
     @property
     def onbehalfof(self) -> str | None:
@@ -162,14 +169,20 @@ def _actions_to_tasks(source: str, actions: Iterable[Offer]) -> tuple[Task, ...]
 
 
 def sort_by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
-    """Return the tasks with the required ones first, each group starting with those that are due and ordered by deadline."""
+    """
+    Return the tasks with the required ones first, by deadline, and the undated ones after those.
 
-    def urgency_key(task: Task) -> tuple[bool, bool, bool, float]:
+    A task stands before whatever it blocks, and after all others until its season.
+    """
+
+    def urgency_key(task: Task) -> tuple[bool, bool, float, bool, bool]:
+        deadlines = (one.until.timestamp() for one in (task, *task.blocks) if one.until)
         return (
             not task.offer.is_required,
+            task.season is not None,
+            min(deadlines, default=inf),
+            not task.blocks,
             not task.is_due,
-            not task.is_first,
-            task.until.timestamp() if task.until else inf,
         )
 
     return tuple(sorted(unordered, key=urgency_key))

@@ -16,9 +16,9 @@ from services.reporting.name_order import name_key
 from services.reporting.projections.log.timeline import subjects_after_position
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.units import clusters
-from services.reporting.projections.year.board import reached_milestones, read_progress_boards
+from services.reporting.projections.year.board import read_progress_boards
 from services.reporting.projections.year.cycles import Cycle, cycles
-from services.reporting.stages import cycle_stages
+from services.reporting.stages import read_stages
 from services.reporting.unused_steps import unused_steps
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
@@ -189,13 +189,13 @@ def cluster_overview(
 
 def _default_year(registry: Registry, known: Sequence[Cycle], today: date) -> int:
     """Return the calendar year, or the year before while a cluster is still in it because its year begins in a later month."""
-    is_running = any(
-        cycle.opened
-        and not cycle.closed
-        and cycle.year == today.year - 1
-        and today <= cycle_date_range(registry, Frame(cycle.cycle))[1]
+    closed = {cycle.cycle for cycle in known if cycle.closed}
+    earlier = {
+        next_year(cycle.cycle, today.year - 1)
         for cycle in known
-    )
+        if cycle.opened and cycle.year < today.year
+    }
+    is_running = any(today <= cycle_date_range(registry, Frame(one))[1] for one in earlier - closed)
     return today.year - is_running
 
 
@@ -219,9 +219,9 @@ def _cluster_rows(
         waiting = dict(work.get(subject, {}))
         if cluster not in with_members:
             waiting = {"members": 1}
-        elif not is_open and not is_closed and year >= today.year:
-            begins, _ = cycle_date_range(registry, Frame(subject))
-            if today >= begins - _OPENING_NOTICE:
+        elif not is_open and not is_closed:
+            begins, ends = cycle_date_range(registry, Frame(subject))
+            if begins - _OPENING_NOTICE <= today <= ends:
                 waiting["open"] = 1
         others = {}
         if cluster in with_members:
@@ -259,8 +259,7 @@ def _add_progress_to_rows(
     found = read_progress_boards(request.read, [row.cycle for row in rows], request.now)
     results = []
     for row, board in zip(rows, found, strict=True):
-        reached = reached_milestones(request.read, row.cycle)
-        stages = cycle_stages(board, reached, unused_steps(request.read, board))
+        stages = read_stages(request.read, board, unused_steps(request.read, board))
         current = next((stage.code for stage in stages if stage.state == "now"), None)
         results.append(ClusterProgress(row, board, current, _awaited_extensions(request, board)))
     return results

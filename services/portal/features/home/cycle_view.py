@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.core.desk.blocked_tasks import BlockedTask, blocked_tasks
 from services.portal.core.desk.display_names import DisplayNames, task_title
 from services.portal.core.desk.task_cells import find_cell, task_path
+from services.portal.core.desk.task_seasons import first_day_of
 from services.portal.core.desk.tasks import sort_by_urgency
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.dossiers.unit_files import unit_files
@@ -32,11 +33,13 @@ from services.reporting.projections.scoring.scores import protests, reports, tea
 from services.reporting.projections.scoring.self_scores import SelfScore, read_self_scores
 from services.reporting.projections.year.board import reached_milestones, read_progress_board
 from services.reporting.projections.year.cycles import Cycle, find_cycle
-from services.reporting.stages import Stage, cycle_stages
+from services.reporting.seasons import Seasons, read_seasons
+from services.reporting.stages import Stage, read_stages
 from services.reporting.unused_steps import is_unsent_report, unused_steps
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
+from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._subject import parse_subject
@@ -83,6 +86,18 @@ _STEP_OF_EVENT: Final = {
 """The step that each of these tasks begins. None of them matters once the year is ranked."""
 _SCORED_STEPS: Final = ("half-year-report", "report", "self-score")
 """The steps that are refused while scoring is closed, so that a reminder would be in vain."""
+_HALL_EVENTS: Final = (
+    b.ConferenceOpened,
+    b.AttendanceRecorded,
+    b.ScoresAccepted,
+    b.RankingApproved,
+    b.NominationSubmitted,
+    b.BallotOpened,
+    b.TitleAgreed,
+    b.TieDecided,
+    b.MinutesIssued,
+    b.ConferenceClosed,
+)
 
 
 class CrossCheckAssignment(NamedTuple):
@@ -132,9 +147,9 @@ class CycleView:
     @property
     def stages(self) -> list[Stage]:
         """The stages of the cluster's year, each with its status."""
-        return cycle_stages(
+        return read_stages(
+            self.request.read,
             self.progress_board,
-            self.milestones,
             self.unused_steps,
             closed=bool(self.cycle_row.closed),
         )
@@ -239,16 +254,39 @@ class CycleView:
         now, idle = self.request.now, idle_chores(self.request)
         listed = []
         for task in available:
-            step = _STEP_OF_EVENT.get(task.event_name)
             if self._is_idle(task, idle):
                 listed.append(
                     replace(task, offer=replace(task.offer, is_required=False), is_due=False)
                 )
             else:
                 is_near = task.until is not None and task.until - REMINDER_PERIOD <= now
-                is_first = step == "registration" and self._needs_registration
-                listed.append(replace(task, is_due=task.is_due or is_near, is_first=is_first))
-        return sort_by_urgency(listed)
+                season = self._coming_season(task)
+                listed.append(replace(task, is_due=task.is_due or is_near, season=season))
+        return sort_by_urgency(self._with_dependants(task, listed) for task in listed)
+
+    @cached_property
+    def _seasons(self) -> Seasons:
+        return read_seasons(self.request.read, self.cycle)
+
+    def _coming_season(self, task: Task) -> date | None:
+        first_day = first_day_of(task, self._seasons)
+        if local_day(self.request.now) < first_day:
+            return first_day
+        return None
+
+    def _with_dependants(self, task: Task, others: Sequence[Task]) -> Task:
+        if not task.is_asked:
+            return task
+        blocks = [
+            blocked.task
+            for blocked in self.blocked_tasks
+            if any(step.task.name == task.name for step in blocked.steps)
+        ]
+        if isinstance(task.offer.data, u.ParticipationRegistered) and self._needs_registration:
+            # The sheet of an unregistered unit may be accepted, but earns no title.
+            sheets = (one for one in others if isinstance(one.offer.data, u.ScoreSheetSubmittedV3))
+            blocks += (sheet for sheet in sheets if sheet.is_asked)
+        return replace(task, blocks=tuple(blocks))
 
     @cached_property
     def blocked_tasks(self) -> list[BlockedTask]:
@@ -261,6 +299,7 @@ class CycleView:
             blocked
             for blocked in blocked_tasks(request.ledger, self.cycle, request.code, request.now)
             if _tab_of(blocked.task) != "/hoi-nghi" or find_cell(request.ledger, blocked.task.offer)
+            if not self._coming_season(blocked.task)
             if not any(self._is_idle(step.task, idle) for step in blocked.steps)
         ]
 
@@ -273,17 +312,31 @@ class CycleView:
 
     @property
     def required_tasks(self) -> list[Task]:
-        """The tasks that the user has to do."""
-        return [task for task in self.tasks if task.offer.is_required]
+        """The tasks that the user has to do now, other than those that the conference's screen leads through."""
+        return [task for task in self.tasks if task.is_asked and not self._is_led_by_hall(task)]
+
+    @property
+    def hall_tasks(self) -> list[Task]:
+        """The presiding unit's steps. Done one by one from the desk, they could close the conference before its elections."""
+        return [task for task in self.tasks if task.is_asked and self._is_led_by_hall(task)]
+
+    def _is_led_by_hall(self, task: Task) -> bool:
+        data = task.offer.data
+        is_outside = isinstance(data, b.BallotOpened | b.TieDecided) and data.conference is None
+        return isinstance(data, _HALL_EVENTS) and self.is_in_conference and not is_outside
+
+    @property
+    def later_tasks(self) -> list[Task]:
+        """The required tasks whose season has not come."""
+        return [task for task in self.tasks if task.offer.is_required and task.season]
 
     @property
     def optional_tasks(self) -> list[Task]:
         """The actions that the user may take but need not. Protests against scores are left out; they are shown beside the points."""
         contested = {score.task.name for score in self.contestable_scores}
         contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
-        return [
-            task for task in self.tasks if not task.offer.is_required and task.name not in contested
-        ]
+        shown = contested | {task.name for task in (*self.required_tasks, *self.later_tasks)}
+        return [task for task in self.tasks if task.name not in shown]
 
     @property
     def optional_tasks_by_tab(self) -> dict[str, list[Task]]:
@@ -443,15 +496,6 @@ class CycleView:
 def _tab_of(task: Task) -> str:
     topic = type(task.offer.data).__module__.rpartition(".")[2]
     return next((tab for tab, topics in _TOPICS_OF_TAB.items() if topic in topics), "")
-
-
-def most_urgent_task(views: Sequence[CycleView]) -> tuple[CycleView, Task] | None:
-    """Return the most urgent required task in any of the cycles, with its cycle."""
-    ordered = sort_by_urgency(task for view in views for task in view.required_tasks)
-    return next(
-        ((view, ordered[0]) for view in views if ordered and ordered[0] in view.required_tasks),
-        None,
-    )
 
 
 def registries_and_cycles_of_unit(request: DeskRequest) -> list[str]:

@@ -22,12 +22,12 @@ from services.portal.features.home.cluster_overview import (
 from services.portal.features.home.cycle_view import (
     CycleView,
     current_cycle_views,
-    most_urgent_task,
     registries_and_cycles_of_unit,
 )
 from services.portal.features.home.idle_chores import needs_holidays
 from services.portal.features.home.next_year_setup import next_year_checklist
 from services.portal.features.home.progress_cells import ProgressCells
+from services.portal.features.home.to_do import to_do_list
 from services.portal.features.log.judge_upgrade import pending_rule_changes
 from services.portal.features.officers.hand_over import HandOver, hand_overs
 from services.portal.features.officers.secretaries import former_secretaries
@@ -129,6 +129,7 @@ class _HomePages(DeskPages):
                 cycle=cycle,
                 tabs_at=path,
                 view=view,
+                to_do=to_do_list([view]),
                 latest_result=latest_result_position(read, cycle=cycle),
                 hand_over=HandOver(request, cycle),
                 hand_overs=[
@@ -215,7 +216,7 @@ class _HomePages(DeskPages):
                 if not parse_subject(authority).is_cycle
                 for former in former_secretaries(request, authority)
             ],
-            urgent=most_urgent_task(views),
+            to_do=to_do_list(views),
             other_cycles=[
                 cycle for cycle in subjects if parse_subject(cycle).is_cycle and cycle not in shown
             ],

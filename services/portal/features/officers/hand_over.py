@@ -6,6 +6,7 @@ from datetime import timedelta
 from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.desk.elections import awaits_election
 from services.portal.features.officers.secretaries import has_secretary, secretary_keys
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.keys.invitations import find_invitations
@@ -77,6 +78,15 @@ class HandOver:
         if self.frame.chair is None or self.named_chair is not None:
             return None
         return self._request.ledger.officers(self.cycle, local_day(self._request.now)).chair
+
+    @cached_property
+    def holder_of_election(self) -> str | None:
+        """The unit that chairs last year, while this year is open and waits for that year's conference to elect."""
+        if not awaits_election(self._request, self.cycle):
+            return None
+        return self._request.ledger.officers(
+            self.before.subject, local_day(self._request.now)
+        ).chair
 
     @property
     def unrecognised(self) -> list[tuple[str, Officer]]:
@@ -163,6 +173,8 @@ class HandOver:
         # The authority would be asked to name the chair whom the conference is about to elect.
         if self.frame.chair is None and any(one.state == "opened" for one in conferences):
             return False
+        if self.holder_of_election:
+            return True
         if (
             self.has_new_chair
             or self.departed
@@ -171,7 +183,8 @@ class HandOver:
             return True
         leadership = self.registry.organised(self.frame.cluster, self.frame.year).leadership
         has_met = self.before.closed or any(one.state == "closed" for one in conferences)
-        return leadership != "vote" and has_met
+        missed_election = self.frame.opened and self.frame.chair is None
+        return has_met and (leadership != "vote" or missed_election)
 
 
 def hand_overs(request: DeskRequest, clusters: Iterable[str]) -> list[HandOver]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, timedelta
+from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -31,6 +31,7 @@ from services.portal.features.reports.figures import (
 from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.pledge.target_results import carried_over, declining_units
 from services.reporting.projections.reports.report_queries import find_report, submitted_reports
+from services.reporting.seasons import half_year_end
 from thidua.contracts.base import format_points
 from thidua.deciding._pledge import target_applies
 
@@ -77,7 +78,10 @@ def _unit_report(data: DocumentData, kind: str) -> OfficialDocument:
     blocks: list[Block] = [
         *split_paragraphs(summary or data.details.text("ket-qua", "Kết quả thực hiện nhiệm vụ"))
     ]
-    until = data.signed_on or (_half_year_end_date(data) if kind == "half-year" else date.max)
+    period_end = date.max
+    if kind == "half-year":
+        period_end = half_year_end(data.year, data.formatter.terms.first_month)
+    until = data.signed_on or period_end
     if sent and sent["figures"]:
         columns = (Column("Số liệu", 110), Column("Giá trị", 50, figures=True))
         agreed = find_pledge(data.read, data.cycle)
@@ -123,12 +127,6 @@ def units_with_report_content(kind: str) -> Callable[[DocumentData], list[str]]:
         for report in submitted_reports(data.read, data.cycle, kind=kind)
         if report["figures"] or report["summary"] not in {PAPER_REPORT_SUMMARY, None, ""}
     ]
-
-
-def _half_year_end_date(data: DocumentData) -> date:
-    """Return the last day of the year's sixth month."""
-    years, month = divmod(data.formatter.terms.first_month + 5, 12)
-    return date(data.year + years, month + 1, 1) - timedelta(days=1)
 
 
 def _format_result(data: DocumentData, target: PledgeTarget, value: str, counted: str) -> str:

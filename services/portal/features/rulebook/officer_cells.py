@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
+from services.portal.core.desk.elections import is_election_ahead
 from services.portal.core.workspace.editor import AUTHORITY, SUGGESTION_PREFIX
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.set_up import RECORDER_KEY, seat_key
-from services.reporting.projections.conference.conferences import list_conferences
 from thidua.contracts import ballots as b
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
-from thidua.deciding.registry import cycle_date_range, more_deputies
+from thidua.deciding.registry import more_deputies
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -33,9 +33,16 @@ class OfficerCells:
     def __init__(self, year: YearEditor, basis: Basis) -> None:
         self._basis = basis
         # Naming a chair would block an election that is still to come.
-        needs_chair = basis.is_starting and not _is_election_ahead(year)
+        is_ahead = is_election_ahead(year.ledger, year.request.read, year.cycle, "chair")
+        needs_chair = basis.is_starting and not is_ahead and not _is_voted_again(year, "chair")
         self._seats = list(_seats(year, basis, suggests_former=needs_chair))
         self.expects_chair = needs_chair or bool(self._seats[0].unit.value)
+        self.note = ""
+        if is_ahead and not self._seats[0].unit.lock_reason and year.frame.chair is None:
+            self.note = year.t(
+                "Hội nghị tổng kết năm trước sẽ bầu Cụm trưởng, Cụm phó, nên hãy để trống các ô này. Chỉ điền nếu đã bầu mà không nhập hội nghị vào sổ.",
+                "Last year's conference will elect the chair and deputies, so leave their seats empty. Fill them only if that conference was held and is not entered here.",
+            )
         self._recorder = _recorder_cell(year, basis)
         self._granted = year.frame.recording.units_granted_to(self._recorder.recorded_text)
         # A grant for all members covers a new one too.
@@ -71,19 +78,13 @@ class OfficerCells:
             yield Fact([self._recorder], RecordingGranted, AUTHORITY, values, ending_event=ending)
 
 
-def _is_election_ahead(year: YearEditor) -> bool:
-    """Return whether last year's conference can still elect this year's officers."""
-    frame = year.frame
-    before = year.ledger.frame(frame.before)
-    leadership = year.registry.organised(frame.cluster, frame.year).leadership
-    if leadership != "vote" or not before.opened or before.closed:
-        return False
-    conferences = list_conferences(year.request.read, before.subject)
-    if not conferences:
-        # Once this year has begun, last year may simply have been entered without its conference.
-        first_day, _ = cycle_date_range(year.registry, frame)
-        return year.today < first_day
-    return not any(conference.state == "closed" for conference in conferences)
+def _is_voted_again(year: YearEditor, office: str) -> bool:
+    """Return whether the authority refused the unit elected to an office, and an acting chair can call a new election."""
+    ledger = year.request.ledger
+    seats = ledger.seats(year.cycle, year.today)
+    is_refused = any(seat.office == office and seat.is_refused for seat in seats)
+    is_held = any(seat.office == office and seat.is_held for seat in seats)
+    return is_refused and not is_held and ledger.officers(year.cycle, year.today).chair is not None
 
 
 def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator[_Seat]:
@@ -109,7 +110,14 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
                 "Do hội nghị năm trước bầu; sửa ở thẻ Hội nghị của năm đó.",
                 "Last year's conference elected this unit; change it there.",
             )
-        stays = suggests_former and not held and earlier and earlier.unit in names
+        if _is_voted_again(year, office):
+            lock = lock or t(
+                "Đơn vị được bầu không được công nhận, nên các thành viên bầu lại.",
+                "The elected unit was not recognised, so the members vote again.",
+            )
+        is_ahead = is_election_ahead(year.ledger, year.request.read, year.cycle, office)
+        is_free = not (held or is_ahead or lock)
+        stays = suggests_former and is_free and earlier and earlier.unit in names
         suggested = earlier.unit if earlier and stays else None
         imported = year.draft.get(SUGGESTION_PREFIX + key)
         if imported and basis.is_starting and not held and imported.typed in names:
@@ -124,7 +132,7 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
             recorded_item=old,
             options=names | ({unit: year.formatter.name(unit)} if unit else {}),
             suggested=suggested,
-            is_required=office == "chair",
+            is_required=office == "chair" and not is_ahead,
         )
         day = year.copied_cell(
             f"{key}/ngay",

@@ -42,7 +42,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     yield Part(
         "officers",
         officers.facts if year.frame.opened else tuple,
-        lambda: [fields(year.t("Thông tin chung", "General"), *general)],
+        lambda: [fields(year.t("Thông tin chung", "General"), *general, note=officers.note)],
     )
     rulebook = RulebookCells(year, basis, expects_chair=officers.expects_chair)
     yield Part(

@@ -30,6 +30,7 @@ from services.portal.core.desk.request_context import (
     submission_time,
 )
 from services.portal.core.desk.resubmission import position_of_replaced_submission, previous_voters
+from services.portal.core.desk.task_seasons import early_notice
 from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.draft_changes import PREVIOUS_INPUT_FIELD
 from services.portal.core.forms.form_parsing import (
@@ -291,6 +292,7 @@ class _FormPages(DeskPages):
             title=task_title(task, names),
             now=desk_request.now,
             fields=fields,
+            early=early_notice(desk_request, task),
             more=more,
             is_again=BACK_TO_FORM_FIELD in typed,
             faults=errors,

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 from fastapi import Response
 
 from services.portal.core.desk.display_names import task_title
+from services.portal.core.desk.elections import election_warnings
 from services.portal.core.desk.form_validation import (
     CORRECTION,
     input_field_specs,
@@ -21,6 +22,7 @@ from services.portal.core.desk.request_context import (
     DeskPages,
     DeskRequest,
 )
+from services.portal.core.desk.task_seasons import early_notice
 from services.portal.core.desk.tasks import (
     OriginalEvent,
     Task,
@@ -125,7 +127,11 @@ def render_review(
         earlier_tasks = desk_request.tasks(at, task.scope)
         later_tasks = available_tasks(tried.ledger, desk_request.source, at, task.scope)
     acted_at = start_of_local_day(date.fromisoformat(event.stated)) if event.stated else at
-    required = [item for item in later_tasks if item.offer.is_required]
+    required = [
+        item
+        for item in later_tasks
+        if item.offer.is_required and not early_notice(desk_request, item)
+    ]
     new_tasks = newly_available_tasks(earlier_tasks, required)
     envelope = event.envelope()
     if desk_request.ledger.is_sandbox:
@@ -166,6 +172,7 @@ def render_review(
             ),
             *salary_warnings(desk_request, tried.ledger, [envelope]),
             *report_warnings(desk_request, tried.ledger, [envelope]),
+            *election_warnings(desk_request, tried.ledger, [envelope]),
             *signing_warnings(
                 event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
             ),

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from fastapi.responses import JSONResponse
 
+from services.portal.core.desk.elections import election_warnings
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
 from services.portal.core.workspace.cells import Table
@@ -36,6 +37,7 @@ class _Review:
         notes += exemption_warnings(year.formatter, year.request.ledger, year.ledger, year.cycle)
         envelopes = [event.envelope for event in planned.planner.batch.events]
         notes += report_warnings(year.request, year.ledger, envelopes)
+        notes += election_warnings(year.request, year.ledger, envelopes)
         moved = [cell for cell in year.cells.values() if cell.changes_with_source]
         self.consequences = [
             *(

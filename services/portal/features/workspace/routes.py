@@ -17,6 +17,7 @@ from services.portal.core.desk.request_context import (
     read_form,
 )
 from services.portal.core.desk.task_cells import TASK_PARAMETER, UNIT_PARAMETER
+from services.portal.core.desk.task_seasons import early_notice_of_tab
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
@@ -184,6 +185,7 @@ class _YearPages(DeskPages):
                 tabs_at="" if page else root,
                 review=short_review(planned, page) if page else None,
                 tab=tab,
+                early=early_notice_of_tab(request, cycle, tab, task),
                 year=planned.year,
                 tables=page or planned.tables(tab),
                 outdated=outdated_results_and_papers(read, cycle),

@@ -38,11 +38,11 @@ from services.reporting.projections.scoring.score_queries import (
     read_unit_scores,
 )
 from services.reporting.projections.voting.ballot_queries import list_ballots
-from services.reporting.projections.year.board import reached_milestones, read_progress_board
+from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.cycles import Cycle, all_cycles, find_cycle
 from services.reporting.projections.year.milestones import Milestone, list_milestones
 from services.reporting.snapshot import ReadSnapshot
-from services.reporting.stages import cycle_stages
+from services.reporting.stages import read_stages
 from services.reporting.unused_steps import is_unsent_report, unused_steps
 
 if TYPE_CHECKING:
@@ -93,11 +93,8 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "outstanding_steps": outstanding_steps,
                 "late_reports": late_reports,
                 "milestones": passed,
-                "year_stages": cycle_stages(
-                    of_units,
-                    reached_milestones(read, cycle),
-                    unused,
-                    closed=bool(year and year.closed),
+                "year_stages": read_stages(
+                    read, of_units, unused, closed=bool(year and year.closed)
                 ),
                 "ballots": list_ballots(read, cycle),
                 "awards": read_awards(read, cycle).rows,

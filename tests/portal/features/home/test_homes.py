@@ -143,7 +143,7 @@ def test_the_chair_is_not_told_that_all_is_done_while_something_is_due_or_empty(
         assert "1 đơn vị quá hạn 1/7" in screen(
             desk, f"{DESK}/{AUTHORITY}?loc=qua-han"
         ).text.replace("Báo cáo ", "")
-        [urgent] = screen(desk, f"{DESK}/CBG").tree.xpath("//section[@class='urgent']")
+        [urgent] = screen(desk, f"{DESK}/CBG").tree.xpath("//section[@class='to-do']")
         assert "sáu tháng" in urgent.text_content()
         assert "không có nội dung" in screen(desk, f"{DESK}/SLA").row("Báo cáo năm")
 

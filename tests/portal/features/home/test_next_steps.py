@@ -18,7 +18,7 @@ async def test_a_units_tasks_precede_the_tabs_and_the_progress(tmp_path):
     page = await desk(authority.unit("AA"))
 
     for later in (">Quy chế</a>", 'class="stages', "Tiến độ của các đơn vị"):
-        assert page.index("<h3>Cần làm") < page.index(later)
+        assert page.index(">Cần làm") < page.index(later)
 
 
 async def test_nobody_is_called_to_a_closed_conference_that_lacks_its_minutes(tmp_path):

@@ -57,7 +57,7 @@ async def test_a_members_task_page_in_the_second_school_year_holds_only_that_yea
     }
     school = RANKED | dates | {"to-chuc/loai-nam": "school"}
     await office.sign(school | scores("tu-cham", CC=(41, 31)), first)
-    await office.sign({"quy-che/ngay": day("5/9")})
+    await office.sign({"quy-che/ngay": day("5/9"), "lanh-dao/0": "AA"})
     member = office.unit("CC")
     link = f"/ban-lam-viec/CC/den-viec/{CYCLE}/score-sheet-submitted"
 

@@ -127,7 +127,7 @@ async def test_a_school_year_asks_for_no_sheet_before_it_begins(tmp_path):
         office = new_cluster(tmp_path)
         await office.sign(SET_UP | {"to-chuc/loai-nam": "school"})
         assert "Tự chấm" not in tasks(await desk(office, "CC"))
-        clock.shift(timedelta(days=100))
+        clock.shift(timedelta(days=125))
         assert "Tự chấm" in tasks(await desk(office, "CC"))
 
 
@@ -163,7 +163,7 @@ async def test_the_hand_over_follows_the_first_task_and_ends_when_scoring_begins
     following = CYCLE.replace(str(LAST_YEAR), str(LAST_YEAR + 1))
     await office.sign({"quy-che/can-cu": "Quyết định số 13"}, following)
     text = words(await desk(office, "DD"))
-    assert text.index("Việc gấp nhất") < text.index("Bàn giao")
+    assert text.index("Cần làm") < text.index("Bàn giao")
     await office.unit("BB").sign(scores("tu-cham", BB=(50, 30)), following)
     assert "Bàn giao" not in words(await desk(office, "DD"))
 

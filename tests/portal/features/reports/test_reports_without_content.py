@@ -57,9 +57,7 @@ async def test_the_clusters_report_counts_it_as_sent(site):
 
 
 async def test_its_content_is_a_required_replacement_whose_review_shows_the_cost(site):
-    assert (
-        "báo cáo" in (await text(site, "/ban-lam-viec/LCA", "//section[@class='urgent']")).lower()
-    )
+    assert "báo cáo" in (await text(site, "/ban-lam-viec/LCA", "//section[@class='to-do']")).lower()
     page = await review(site, "LCA", {"bao-cao/yearly/LCA/tom-tat": "Đã hoàn thành kế hoạch"})
     assert "ngày nộp đổi từ 26/10/2020 thành 13/11/2020" in page
     assert "điểm đổi từ 5" in page

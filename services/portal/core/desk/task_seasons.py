@@ -1,0 +1,82 @@
+"""The season to which a task belongs, and what its form says before that season."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.reporting.seasons import read_seasons
+from thidua.clock import local_day
+from thidua.contracts import pledges as p
+from thidua.contracts import scoring as s
+from thidua.contracts import units as u
+from thidua.contracts._subject import parse_subject
+
+if TYPE_CHECKING:
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.tasks import Task
+    from services.reporting.seasons import Seasons
+
+_YEAR_END: Final = (
+    u.ReportSubmittedV3,
+    p.TargetResultReportedV2,
+    u.ScoreSheetSubmittedV3,
+    u.CrossCheckPlanned,
+    s.ScoresAgreed,
+    u.PointsAdjusted,
+    u.ScoringClosed,
+)
+
+
+class EarlyNotice(NamedTuple):
+    """A step of *cycle* whose season begins on *first_day*. *unfinished* is the year before, if that is still open."""
+
+    cycle: str
+    first_day: date
+    unfinished: str | None
+
+
+def first_day_of(task: Task, seasons: Seasons) -> date:
+    """Return the day from which the desk asks for a task; the earliest date if the task has no season."""
+    match task.offer.data:
+        case u.ReportSubmittedV3(kind="half-year"):
+            return seasons.half_year
+        case u.PeriodReportedV2(period=period):
+            return seasons.periods.get(period, date.min)
+        case data if isinstance(data, _YEAR_END):
+            return seasons.year_end
+        case _:
+            return date.min
+
+
+def early_notice(request: DeskRequest, task: Task) -> EarlyNotice | None:
+    """Return the notice for a task whose season has not begun."""
+    cycle = task.offer.subject
+    if task.original or not parse_subject(cycle).is_cycle:
+        return None
+    return _notice(request, cycle, first_day_of(task, read_seasons(request.read, cycle)))
+
+
+def early_notice_of_tab(
+    request: DeskRequest, cycle: str, tab: str, page: str
+) -> EarlyNotice | None:
+    """Return the notice for a tab, or for its short *page*, if the season of nothing there has begun."""
+    if tab not in {"bao-cao", "diem"} or not request.ledger.frame(cycle).opened:
+        return None
+    seasons = read_seasons(request.read, cycle)
+    first_day = seasons.year_end
+    if tab == "bao-cao":
+        interim = {**seasons.periods, "half-year": seasons.half_year}
+        first_day = interim.get(page.removeprefix("nop-"), first_day)
+        if not page:
+            first_day = min(first_day, *interim.values())
+    return _notice(request, cycle, first_day)
+
+
+def _notice(request: DeskRequest, cycle: str, first_day: date) -> EarlyNotice | None:
+    if first_day <= local_day(request.now):
+        return None
+    before = request.ledger.frame(request.ledger.frame(cycle).before)
+    if before.opened and not before.closed:
+        return EarlyNotice(cycle, first_day, before.subject)
+    return EarlyNotice(cycle, first_day, None)

@@ -1,0 +1,87 @@
+"""
+The season of a year's reports and of its end: the day from which the desks ask for them.
+
+The judges accept these steps all year. A season changes no offer, deadline, calendar or reminder.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.registry.organisations import find_cluster_organisation
+from services.reporting.projections.rulebook.rules import cycle_regulation
+from services.reporting.projections.year.board import last_valid_day, reached_milestones
+from services.reporting.projections.year.cycles import steps
+from thidua.contracts._subject import parse_subject
+from thidua.contracts.organisation import UNSAID
+from thidua.contracts.rulebook import Deadlines
+from thidua.words._years import year_dates
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from services.reporting.snapshot import ReadSnapshot
+
+_LENGTH: Final = timedelta(days=45)
+_YEAR_END_MILESTONES: Final = frozenset({"cross-check-planned", "ranking"})
+
+
+@dataclass(frozen=True, slots=True)
+class Seasons:
+    """The first day of each season of a year. ``periods`` has the cluster's own reporting periods, by code."""
+
+    half_year: date
+    year_end: date
+    periods: Mapping[str, date]
+
+    def early_steps(self, today: date) -> frozenset[str]:
+        """Return the progress board's steps whose season has not begun."""
+        first_days = {
+            "half-year-report": self.half_year,
+            "report": self.year_end,
+            "self-score": self.year_end,
+        }
+        return frozenset(step for step, first in first_days.items() if today < first)
+
+
+def read_seasons(read: ReadSnapshot, cycle: str) -> Seasons:
+    """Return a year's seasons. Each ends with its original deadline or, if there is none, with its period."""
+    subject = parse_subject(cycle)
+    year = subject.year
+    organised = find_cluster_organisation(read, subject.cluster, year, subject.authority) or UNSAID
+    periods = {one.code: organised.due(one, year).last_day - _LENGTH for one in organised.periods}
+    if _has_year_end_begun(read, cycle):
+        return Seasons(date.min, date.min, periods)
+    # An extension gives more time for a task, and must not take the task off the desk.
+    original = cycle_regulation(read, cycle, date.min)
+    deadlines = Deadlines()
+    if original is not None:
+        deadlines = original.deadlines
+    _, last_day = year_dates(year, organised.first_month)
+    middle = half_year_end(year, organised.first_month)
+    half_year = last_valid_day(deadlines.half_year_report) or middle
+    year_end = last_valid_day(deadlines.yearly_report) or last_day
+    return Seasons(half_year - _LENGTH, year_end - _LENGTH, periods)
+
+
+def half_year_end(year: int, first_month: int) -> date:
+    """Return the last day of the sixth month of the year that begins in *first_month* of *year*."""
+    years, month = divmod(first_month + 5, 12)
+    return date(year + years, month + 1, 1) - timedelta(days=1)
+
+
+def _has_year_end_begun(read: ReadSnapshot, cycle: str) -> bool:
+    """Return whether an officer has taken a step of the year's end, after which somebody waits for the units."""
+    if _YEAR_END_MILESTONES & reached_milestones(read, cycle).keys():
+        return True
+    if any(row["step"] == "agreed-scores" for row in read.rows(steps, cycle=cycle)):
+        return True
+    if "conference-convened" not in reached_milestones(read, cycle):
+        return False
+    is_meeting = any(row["state"] != "closed" for row in read.rows(conferences, cycle=cycle))
+    # A year without a chair meets in order to elect one.
+    return is_meeting and bool(read_officers(read, cycle).holders("chair"))
