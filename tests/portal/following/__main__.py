@@ -13,6 +13,7 @@ import structlog
 from tests.portal.following.answers import Cluster
 from tests.portal.following.two_years import TwoYears
 from tests.support.library_caches import install_caches
+from thidua.service.garbage_collection import collect_seldom
 
 
 def passes(seed, shows_diary):
@@ -37,5 +38,6 @@ if __name__ == "__main__":
     arguments = parser.parse_args()
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
     install_caches()
+    collect_seldom()
     outcomes = [passes(seed, arguments.diary) for seed in arguments.seeds]
     sys.exit(not all(outcomes))

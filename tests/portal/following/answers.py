@@ -4,7 +4,7 @@ import json
 import random
 import re
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import date, timedelta
 
 from tests.support.clock import real_now
 from thidua.clock import LOCAL
@@ -30,13 +30,33 @@ class Cluster:
     refuses_late: bool = False
     has_pledge: bool = False
     judge_version: int | None = None
+    start_month: int = 9
+    has_school_year: bool = False
+    has_deadline: bool = True
+    is_divided: bool = False
+
+    def year_end(self, year, day=15):
+        """Return a day of the month in which the year's reports are due."""
+        if self.has_school_year:
+            return date(year + 1, 5, day)
+        return date(year, 11, day)
+
+    def season(self, year):
+        """Return the first day on which a desk may ask for the year's end."""
+        last_day = date(year, 12, 31)
+        if self.has_school_year:
+            last_day = date(year + 1, 8, 31)
+        if self.has_deadline:
+            last_day = self.year_end(year)
+        return last_day - timedelta(days=45)
 
     @classmethod
     def of_seed(cls, seed):
         chance = random.Random(seed)
         templates = sorted(law.templates())
+        template = templates[seed % len(templates)]
         return cls(
-            template=templates[seed % len(templates)],
+            template=template,
             cross_checks=chance.random() < 1 / 2,
             requires_registration=chance.random() < 1 / 2,
             begins_on_paper=chance.random() < 1 / 2,
@@ -44,6 +64,10 @@ class Cluster:
             silent=chance.choice([None, FOUNDERS[-1]]),
             refuses_late=chance.random() < 1 / 4,
             has_pledge=chance.random() < 1 / 3,
+            start_month=chance.choice([1, 4, 9]),
+            has_school_year=chance.random() < 1 / 5 or template == "truong-hoc",
+            has_deadline=chance.random() < 3 / 4,
+            is_divided=chance.random() < 1 / 2,
         )
 
 
@@ -59,6 +83,7 @@ def rules(cluster, year):
     """Return the cluster's own choices on the Rules tab, which replace whatever is prefilled."""
     return {
         "quy-che/mau": cluster.template,
+        "to-chuc/loai-nam": {True: "school", False: "calendar"}[cluster.has_school_year],
         "quy-che/can-cu": f"Quyết định số 12 năm {year}",
         "quy-che/diem-thong-nhat": _tick(not cluster.cross_checks),
         "quy-che/can-dang-ky": _tick(cluster.requires_registration),
@@ -73,11 +98,13 @@ def answer(cluster, year, name):
         return str(POINTS[found[1]])
     if name == "han/registration" and not cluster.requires_registration:
         return None
+    if name == "han/yearly_report" and not cluster.has_deadline:
+        return None
     texts = {
         r"lanh-dao/0": "AA",
         r"lanh-dao/1": "BB",
         r"han/registration": f"30/9/{year}",
-        r"han/yearly_report": f"15/11/{year}",
+        r"han/yearly_report": f"{cluster.year_end(year):%d/%m/%Y}",
         r"gia-han/[a-z_]+": _time(days=400),
         r"danh-hieu/[a-z-]+/so-luong": "1",
         r"danh-hieu/[a-z-]+/he-so": "8",

@@ -10,10 +10,15 @@ from lxml import html
 
 from services.portal.core.workspace.draft import Change, format_draft
 from tests.portal.following import answers
+from tests.support.clock import real_now
+from thidua.clock import local_day
 
 VISIBLE = "not(ancestor::details[not(@open)] or ancestor-or-self::*[@hidden])"
-_TO_DO = re.compile("Việc gấp nhất|Việc tiếp theo|Cần làm|Quy định chung cần ban hành")
+_TO_DO = re.compile("Việc tiếp theo|Cần làm|Quy định chung cần ban hành")
 _ONLY_LOOKS = re.compile(r"Năm [\w –]+: Cụm|Nhập lại năm")
+_YEAR_END = re.compile(
+    "(?i).*(báo cáo năm|tự chấm|chấm chéo|chấm điểm:|chốt chấm|điểm thống nhất|hội nghị)"
+)
 _ATTEMPTS = 4
 
 
@@ -31,7 +36,7 @@ def words(node):
 
 def links_to_follow(page):
     """Return the tasks and the main buttons that a reader sees without opening a fold."""
-    tasks = page.xpath(f"//main//td/a[starts-with(., 'Chấm chéo')][{VISIBLE}]")
+    tasks = []
     for listed in page.xpath(f"//main//ul[@class='tasks'][{VISIBLE}]"):
         [heading] = listed.xpath("preceding::*[self::h1 or self::h2 or self::h3][1]")
         if _TO_DO.match(words(heading)):
@@ -80,8 +85,15 @@ class Clerk:
             if not later.search(f"{link.text} {link.address}")
         ]
 
+    def _check_seasons(self, links):
+        for link in links:
+            if link.is_task and _YEAR_END.match(link.text):
+                year = int(re.search(r"số 1, năm (?:học )?(\d{4})", link.text)[1])
+                assert local_day(real_now()) >= self.cluster.season(year), f"too early: {link}"
+
     async def _follow_one(self, page, seen):
         links = self.links(page)
+        self._check_seasons(links)
         self.chance.shuffle(links)
         for link in links:
             if link.address in seen:
@@ -91,10 +103,22 @@ class Clerk:
             if events := await self._fill_in(target, link):
                 self.office.send(events)
                 return link, events
-            assert not link.is_task, f"{self.office.code} has nothing to sign at {link}"
+            # The hall waits for other offices between two of its steps.
+            is_hall = "/hoi-nghi/" in link.address
+            assert is_hall or not link.is_task, f"{self.office.code} has nothing to sign at {link}"
+            if is_hall and (events := await self._pass_over_pledge(target, link)):
+                self.office.send(events)
+                return link, events
             if done := await self._follow_one(target, seen):
                 return done
         return None
+
+    async def _pass_over_pledge(self, hall, link):
+        """After waiting in vain for the hall's last item, go on to the next, as the presiding unit's screen offers."""
+        onwards = hall.xpath("//a[contains(@href, 'muc=Closing')][not(ancestor::ol)]/@href")
+        if not (onwards and self.was_idle):
+            return None
+        return await self._fill_in(await self.open(urljoin(hall.base_url, onwards[0])), link)
 
     async def _fill_in(self, page, link):
         """Return the events that the page's form gives to sign, if it has one."""
@@ -155,6 +179,8 @@ class Clerk:
                 continue
             if name.startswith("gia-han/") and name != target:
                 continue
+            if name.startswith("lanh-dao/") and "hãy để trống các ô này" in words(page):
+                continue
             text = chosen.get(name)
             if text is None and not control.value and not control.get("data-file"):
                 text = answers.answer(self.cluster, year, name)
@@ -179,8 +205,9 @@ class Clerk:
             if text is not None and values.get(name, [""]) in ([""], ["0"]):
                 values[name] = [text]
         for slip in form.xpath(".//fieldset[@class='slip']"):
-            # Everybody prefers the same nominees, so that a vote has a result.
             names = sorted(set(slip.xpath(".//input/@name")))
+            if self.cluster.is_divided:
+                self.chance.shuffle(names)
             values |= {name: ["yes"] for name in names[: int(slip.get("data-most") or len(names))]}
         return values
 
@@ -204,6 +231,9 @@ class Clerk:
         if re.search(rf"Mở năm (học )?{self.years[-1] + 1}", words(form)):
             return None
         values = self._values(page, form)
+        if self.cluster.is_divided and "Ký và mở biểu quyết" in words(form):
+            for name in form.xpath(".//input[starts-with(@name, 'unit/')]/@name")[:2]:
+                values[name] = ["yes"]
         for _ in range(_ATTEMPTS):
             answer = (await self.office.client.post(page.base_url, data=values)).json()
             if "events" in answer:

@@ -9,6 +9,8 @@ from tests.support.seeds import seeds
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 CLUSTERS = {
+    "January before the conference": Cluster("khoi-so", begins_on_paper=True, start_month=1, is_divided=True),
+    "a school year from spring": Cluster("cum-tinh", begins_on_paper=True, start_month=4, has_school_year=True),
     "cross-checks without registrations": Cluster("cum-so", cross_checks=True, begins_on_paper=True, has_newcomer=True, silent="DD"),
     "dossiers after a year from paper": Cluster("khoi-xa", begins_on_paper=True),
 }  # fmt: skip

@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 import time_machine
 from lxml import html
 
+from services.ballots.queries import YearEndState
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.following import answers
 from tests.portal.following.clerk import Clerk, words
@@ -15,15 +16,15 @@ from tests.support.clock import LAST_YEAR
 from thidua.clock import local_day, to_ms
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.registry import cycle_date_range
+from thidua.deciding.registry import cycle_date_range, regulation_in_force
 
 YEARS = (LAST_YEAR, LAST_YEAR + 1)
 CYCLES = [f"{AUTHORITY}/K1/{year}" for year in YEARS]
-_PAUSES = [timedelta(minutes=1), timedelta(hours=5), timedelta(days=2)]
+_PAUSES = [timedelta(hours=5), timedelta(days=2)]
 """How long everybody waits, each time that nobody has had a task."""
-_LONG_PAUSE = timedelta(days=70)
-_GIVEN_UP = datetime(YEARS[-1] + 1, 9, 1, tzinfo=UTC)
-_MOST_SIGNATURES = 250
+_LONG_PAUSE = timedelta(days=40)
+_GIVEN_UP = datetime(YEARS[-1] + 2, 3, 1, tzinfo=UTC)
+_MOST_SIGNATURES = 350
 
 
 class TwoYears:
@@ -37,10 +38,14 @@ class TwoYears:
         self.clerks = {}
         self.signed = set()
         self.awarded = set()
+        self.on_paper = set()
         self.expected = {cycle: set(answers.FOUNDERS) - {cluster.silent} for cycle in CYCLES}
 
     async def play(self):
-        self.now = datetime(YEARS[self.cluster.begins_on_paper], 9, 10, 1, tzinfo=UTC)
+        cluster = self.cluster
+        self.now = datetime(YEARS[0], cluster.start_month, 4, 1, tzinfo=UTC)
+        while cluster.begins_on_paper and self.now.date() < cluster.year_end(YEARS[0], 28):
+            self.now = self.now.replace(year=self.now.year + 1)
         with time_machine.travel(self.now.timestamp(), tick=False) as self.clock:
             self.authority = new_cluster(
                 self.folder, answers.FOUNDERS, self.cluster.judge_version or NEWEST
@@ -62,8 +67,11 @@ class TwoYears:
             self.clerks[office.code] = Clerk(office, self.cluster, YEARS, self.chance)
 
     async def _enter_first_year(self):
-        """Enter a past year in its tables, up to the cluster's proposals, as Help advises."""
+        """Enter a past year in its tables, as Help advises: in January up to its ranking, later up to its proposals."""
         year = YEARS[0]
+        closed, met, reported = (
+            f"{self.cluster.year_end(year, day):%d/%m/%Y}" for day in (20, 25, 28)
+        )
         sign = self.authority.sign
         draft = answers.rules(self.cluster, year) | answers.CRITERIA
         draft |= {"quy-che/ngay": f"10/9/{year}", "quy-che/diem-thong-nhat": "yes"}
@@ -77,11 +85,17 @@ class TwoYears:
         draft = {name: text for name, text in known.items() if text} | draft
         for unit in self.expected[CYCLES[0]]:
             draft |= {f"cum-cham/{unit}/{line}": str(answers.POINTS[unit]) for line in (1, 2)}
-        await sign(draft | {"diem/ngay-chot": f"20/11/{year}"})
-        draft = {"hoi-nghi/ngay": f"25/11/{year}", "hoi-nghi/dia-diem": "Hội trường"}
+        await sign(draft | {"diem/ngay-chot": closed})
+        if self.cluster.start_month == 1:
+            # The authority opens the new year before the chair has called the conference.
+            while await self._signs(self.clerks[AUTHORITY]):
+                self._wait(timedelta(seconds=2))
+            return
+        self.on_paper.add(CYCLES[0])
+        draft = {"hoi-nghi/ngay": met, "hoi-nghi/dia-diem": "Hội trường"}
         votes = [name for name in await self._cells("hoi-nghi", draft) if name.endswith("/co/CC")]
         draft |= {name: "4" for name in votes if name == votes[0] or "/chair/" in name}
-        await sign(draft | {"to-trinh/tep": answers.FILE, "to-trinh/ngay": f"28/11/{year}"})
+        await sign(draft | {"to-trinh/tep": answers.FILE, "to-trinh/ngay": reported})
 
     async def _cells(self, tab, draft):
         return html.fromstring(await self.authority.tab(tab, draft)).xpath(
@@ -111,16 +125,21 @@ class TwoYears:
         # A desk that was empty a moment ago mostly still is, so it is usually opened last.
         clerks.sort(key=lambda clerk: clerk.was_idle and self.chance.random() < 7 / 8)
         for clerk in clerks:
-            done = await clerk.do_a_task()
-            clerk.was_idle = done is None
-            if done:
-                link, events = done
-                self._check_is_new(clerk.office.code, link, events)
-                signed = [event["type"].split(".")[2] for event in events]
-                self.diary.append(f"{self.now:%F %R} {clerk.office.code}: {link.text} {signed}")
-                self._maybe_admit_newcomer(events[0]["subject"], signed)
+            if await self._signs(clerk):
                 return True
         return False
+
+    async def _signs(self, clerk):
+        done = await clerk.do_a_task()
+        clerk.was_idle = done is None
+        if done is None:
+            return False
+        link, events = done
+        self._check_is_new(clerk.office.code, link, events)
+        signed = [event["type"].split(".")[2] for event in events]
+        self.diary.append(f"{self.now:%F %R} {clerk.office.code}: {link.text} {signed}")
+        self._maybe_admit_newcomer(events[0]["subject"], signed)
+        return True
 
     def _check_is_new(self, code, link, events):
         """Check that a task neither repeats a step, nor prepares a decision that was already made."""
@@ -172,7 +191,32 @@ class TwoYears:
             states = {
                 award["state"] for award in (await self.authority.api("awards", cycle))["rows"]
             }
-            assert states == {"decided"}, (cycle, states)
+            # Divided votes may give nobody a title.
+            assert states == {"decided"} or (self.cluster.is_divided and not states), (
+                cycle,
+                states,
+            )
+            if cycle not in self.on_paper:
+                self._check_agenda(cycle)
         for code, clerk in self.clerks.items():
             left = [link for link in clerk.links(await clerk.desk()) if link.is_task]
             assert not left, (code, left)
+
+    def _check_agenda(self, cycle):
+        """Check that each election of the rules was held, and each title that had a candidate was considered."""
+        ledger = self.authority.desk.ledger
+        registry = ledger.registry(AUTHORITY)
+        frame = ledger.frame(cycle)
+        state = YearEndState(ledger.ballots, cycle, self.now)
+        considered = {ballot.about for ballot in state.ballots if ballot.outcome is not None}
+        considered.update(title for titles in state.proposals.values() for title in titles)
+        expected = {
+            title.code
+            for title in regulation_in_force(registry, frame).titles
+            if any(candidate.obstacle is None for candidate in state.candidates(title.code))
+        }
+        if registry.organised(frame.cluster, frame.year).leadership == "vote":
+            expected |= {"chair", "deputy"}
+        assert considered >= expected, (
+            f"not put to the conference on {cycle}: {expected - considered}"
+        )
