@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query, Response
@@ -32,6 +32,7 @@ from services.portal.features.log.judge_upgrade import pending_rule_changes
 from services.portal.features.officers.hand_over import HandOver, hand_overs
 from services.portal.features.officers.secretaries import former_secretaries
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
+from services.portal.features.reports.replacement_notices import replacement_notices
 from services.portal.features.secret_ballots.secret_tasks import desk_secret_tasks
 from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.keys.invitations import find_invitations
@@ -235,6 +236,7 @@ class _HomePages(DeskPages):
             signer=request.source,
             now=request.now,
             secret_tasks=desk_secret_tasks(request),
+            replacement_notices=partial(replacement_notices, request, self.live),
             ProgressCells=ProgressCells,
             **context,
         )

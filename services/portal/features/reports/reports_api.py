@@ -13,6 +13,7 @@ from services.portal.core.rendering.errors import LogLoadingError, require_found
 from services.portal.core.routing import CYCLE_API
 from services.reporting.projections.registry.units import units
 from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.reports.replacements import doubtful_replacements
 from services.reporting.projections.reports.report_queries import submitted_reports
 
 if TYPE_CHECKING:
@@ -23,7 +24,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class UnitReport:
-    """A report in force. One on a cluster's own reporting period has the kind ``period``, and that period's code."""
+    """
+    A report in force. One on a cluster's own reporting period has the kind ``period``, and that period's code.
+
+    ``replaces_newer`` is true if it was signed before a report that it replaced, which somebody else had signed.
+    """
 
     unit: str
     kind: Literal["half-year", "yearly", "period"]
@@ -34,6 +39,7 @@ class UnitReport:
     rx: str
     hash: str
     position: int
+    replaces_newer: bool
 
 
 def reports_api(site: Site) -> APIRouter:
@@ -58,6 +64,7 @@ def _list_reports(site: Site, read: ReadSnapshot, cycle: str, unit: str) -> list
         *submitted_reports(read, cycle, unit),
         *read.rows(period_reports, cycle=cycle, unit=unit),
     ]
+    older = {one.in_force for one in doubtful_replacements(read, cycle) if one.replaces_newer}
     return [
         UnitReport(
             unit=unit,
@@ -69,6 +76,7 @@ def _list_reports(site: Site, read: ReadSnapshot, cycle: str, unit: str) -> list
             rx=row["rx"],
             hash=row["hash"],
             position=row["position"],
+            replaces_newer=row["position"] in older,
         )
         for row in sorted(rows, key=lambda row: row["position"])
     ]

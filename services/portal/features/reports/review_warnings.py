@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from services.portal.features.reports.replacement_notices import replacement_notices
 from services.reporting.projections.reports.report_queries import has_content, submitted_reports
 from services.units.queries import reporting
 from thidua.contracts import units as u
@@ -12,11 +13,11 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.core.ledger.ledger import Ledger, LiveLedger
 
 
 def report_warnings(
-    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+    request: DeskRequest, live: LiveLedger, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
 ) -> Iterator[str]:
     """Yield the warnings for signing *envelopes*, which lead to the state *after*."""
     sent = [one for one in envelopes if one["type"] == u.ReportSubmittedV3.TYPE]
@@ -30,6 +31,7 @@ def report_warnings(
     ):
         planned = [one["data"] for one in sent if one["subject"] == cycle]
         yield from _reports_without_content(request, after, cycle, planned)
+        yield from replacement_notices(request, live, cycle)
 
 
 def _replacement_effects(

@@ -171,7 +171,7 @@ def render_review(
                 desk_request.formatter, desk_request.ledger, tried.ledger, event.subject
             ),
             *salary_warnings(desk_request, tried.ledger, [envelope]),
-            *report_warnings(desk_request, tried.ledger, [envelope]),
+            *report_warnings(desk_request, pages.live, tried.ledger, [envelope]),
             *election_warnings(desk_request, tried.ledger, [envelope]),
             *signing_warnings(
                 event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at

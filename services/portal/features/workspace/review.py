@@ -36,7 +36,7 @@ class _Review:
         year, notes = planned.year, planned.notes()
         notes += exemption_warnings(year.formatter, year.request.ledger, year.ledger, year.cycle)
         envelopes = [event.envelope for event in planned.planner.batch.events]
-        notes += report_warnings(year.request, year.ledger, envelopes)
+        notes += report_warnings(year.request, year.live, year.ledger, envelopes)
         notes += election_warnings(year.request, year.ledger, envelopes)
         moved = [cell for cell in year.cells.values() if cell.changes_with_source]
         self.consequences = [

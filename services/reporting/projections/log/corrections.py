@@ -8,6 +8,7 @@ reads.
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import dataclass
 from itertools import groupby
 from typing import TYPE_CHECKING, Final, Literal
@@ -23,10 +24,12 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
+from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.reports.sent_reports import sent_reports
 from thidua.contracts.ballots import VoteCorrected
 from thidua.contracts.remedies import REMEDIES, Remedy, identifying_fields, withdrawn_event_data
 from thidua.contracts.secret_ballots import CredentialRegistered
-from thidua.contracts.units import KeyRotated
+from thidua.contracts.units import KeyRotated, ReportSubmittedV3, ReportWithdrawn
 from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
@@ -86,6 +89,11 @@ _ONE_PER_PUBLISHER: Final = frozenset(
     kind.word() for kind in (CredentialRegistered, VoteCorrected, KeyRotated)
 )
 """The events that concern their publisher without naming it, so that different units' items have the same key."""
+_REPORT: Final = f"{ReportSubmittedV3.word()} "
+_REPORT_WITHDRAWAL: Final = f"{ReportWithdrawn.word()} "
+_ENDED: Final = "superseded"
+"""The action that ends the history of a withdrawn report. It is not stored."""
+_REMOVALS: Final = frozenset({"withdrawn", _ENDED})
 
 
 def recorded_item_key(data: EventData) -> str:
@@ -192,8 +200,27 @@ def latest_event_per_item(read: ReadSnapshot, subject: str) -> list[Row]:
     """
     latest = (history[-1] for history in _read_item_histories(read, subject=subject))
     return sorted(
-        (row for row in latest if row["action"] != "withdrawn"), key=lambda row: -row["position"]
+        (row for row in latest if row["action"] not in _REMOVALS), key=lambda row: -row["position"]
     )
+
+
+def repeated_items(
+    read: ReadSnapshot, subject: str, kinds: Iterable[type[EventData]]
+) -> Iterator[list[int]]:
+    """Yield the positions of the versions of each item that has several since its last withdrawal. The last is in force."""
+    words = tuple(f"{kind.word()} " for kind in kinds)
+    counts = Counter(item for (item,) in read.values(item_events, "item", subject=subject))
+    items = {item for item, count in counts.items() if count > 1 and item.startswith(words)}
+    if not items:
+        return
+    for history in _read_item_histories(read, subject=subject, item=items):
+        positions: list[int] = []
+        for row in history:
+            positions.append(row["position"])
+            if row["action"] in _REMOVALS:
+                positions.clear()
+        if len(positions) > 1:
+            yield positions
 
 
 def items_in_order(
@@ -217,8 +244,45 @@ def _read_item_histories(read: ReadSnapshot, **equals: object) -> Iterator[Seque
         (dict(zip(names, row, strict=True)) for row in read.values(item_events, *names, **equals)),
         key=lambda row: (_fact_key(row), row["position"]),
     )
-    for _, history in groupby(rows, key=_fact_key):
-        yield list(history)
+    with_withdrawals: set[str] = set()
+    if cycles := {row["subject"] for row in rows if row["item"].startswith(_REPORT)}:
+        found = read.values(timeline, "subject", subject=cycles, type=ReportWithdrawn.TYPE)
+        with_withdrawals.update(subject for (subject,) in found)
+    for (subject, item, _), history in groupby(rows, key=_fact_key):
+        if subject in with_withdrawals and item.startswith(_REPORT):
+            yield from _split_at_withdrawals(read, list(history))
+        else:
+            yield list(history)
+
+
+def _split_at_withdrawals(read: ReadSnapshot, history: list[Row]) -> list[list[Row]]:
+    """
+    Return a separate history for each withdrawn report, and one for the reports that remain.
+
+    A report is withdrawn by an event of its own type, after which the report before it is in force again.
+    """
+    subject = history[0]["subject"]
+    item = history[0]["item"]
+    withdrawing = item.replace(_REPORT, _REPORT_WITHDRAWAL, 1)
+    withdrawals = read.rows(item_events, subject=subject, item=withdrawing)
+    remaining: list[list[Row]] = []
+    withdrawn: list[list[Row]] = []
+    for row in sorted((*history, *withdrawals), key=lambda row: row["position"]):
+        if row["item"] == item and row["action"] == "corrected" and remaining:
+            remaining[-1].append(row)
+        elif row["item"] == item:
+            remaining.append([row])
+        elif row["action"] == "published" and remaining:
+            withdrawn.append([*remaining.pop(), {**row, "action": _ENDED}])
+        elif row["action"] == "withdrawn" and withdrawn:
+            remaining.append(withdrawn.pop()[:-1])
+    kept = [row for versions in remaining for row in versions]
+    if not kept:
+        return withdrawn
+    if not read.first(sent_reports, cycle=subject, position=kept[-1]["position"]):
+        # Under judge version 1, a withdrawal restored no report.
+        return [history]
+    return [*withdrawn, kept]
 
 
 def _fact_key(row: Row) -> tuple[str, str, str]:

@@ -189,7 +189,7 @@ def _scored_criteria(
     entered = [*own, *(score for score, _ in changes)]
     # Before the cross-check, a band criterion may still lack its measured value.
     scores = (
-        scores_in_force(table, unit, entered, _reporting(read, cycle, unit), version)
+        scores_in_force(table, unit, entered, read_reporting(read, cycle, unit), version)
         if assessed
         else {score.criterion: score for score in own}
     )
@@ -220,7 +220,7 @@ def _scoring_version(read: ReadSnapshot, cycle: str) -> int:
     return int(row["version"]) if row else 1
 
 
-def _reporting(read: ReadSnapshot, cycle: str, unit: str) -> Reporting:
+def read_reporting(read: ReadSnapshot, cycle: str, unit: str) -> Reporting:
     regulation = cycle_regulation(read, cycle)
     sent = submitted_reports(read, cycle, unit)
     days = {row["kind"]: local_day(parse_instant(row["rx"])) for row in sent}
@@ -238,7 +238,7 @@ def read_exemptions(read: ReadSnapshot, cycle: str) -> list[Exemption]:
     return [
         exemption
         for unit in read_joining_days(read, cycle)
-        for exemption in _reporting(read, cycle, unit).exemptions(book.rules, unit)
+        for exemption in read_reporting(read, cycle, unit).exemptions(book.rules, unit)
     ]
 
 

@@ -1,0 +1,123 @@
+"""What a unit's desk and the review of the closing say about a replacement that the unit may not have meant."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.submissions import submissions_at_positions
+from services.portal.core.rendering.elements import link
+from services.portal.core.rendering.fragments import element, join, separated
+from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.reports.replacements import doubtful_replacements
+from services.reporting.projections.reports.sent_reports import sent_reports
+from services.units import queries as units
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.deciding._points import sum_for_unit
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.submissions import Submission
+    from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.fragments import Fragment
+    from services.reporting.projections.reports.replacements import DoubtfulReplacement
+
+
+def replacement_notices(
+    request: DeskRequest, live: LiveLedger, cycle: str, unit: str | None = None
+) -> Iterator[Fragment]:
+    """Yield a notice for each doubtful replacement in a year, or for those of one *unit*."""
+    is_ranked = units.is_scoring_closed(request.ledger.units, cycle)
+    for one in doubtful_replacements(request.read, cycle):
+        if unit not in {None, one.unit}:
+            continue
+        if unit and is_ranked and not one.replaces_newer:
+            # The unit chose this replacement, and can no longer undo it.
+            continue
+        found = submissions_at_positions(
+            live, request.read, request.formatter, (one.in_force, one.replaced)
+        )
+        versions = {version.entry.position: version for version in found}
+        current = versions.get(one.in_force)
+        replaced = versions.get(one.replaced)
+        if current is None or replaced is None:
+            continue
+        # The same content changes nothing, but a report's date can also break a tie.
+        if current.data != replaced.data or one.withdrawals:
+            yield _notice(request, one, current, replaced)
+
+
+def _notice(
+    request: DeskRequest, one: DoubtfulReplacement, current: Submission, replaced: Submission
+) -> Fragment:
+    words = request.formatter
+    t = words.t
+    fact = t(
+        "việc nộp lại đã làm mất điểm nộp đúng hạn.",
+        "submitting again has cost points for punctuality.",
+    )
+    if one.replaces_newer:
+        fact = t(
+            "một bản ký trước nhưng đến muộn đã thay cho bản mới hơn.",
+            "a version that was signed earlier arrived late, and replaced a newer one.",
+        )
+    lines: list[str] = [
+        element("strong", f"{current.title}: {fact}"),
+        _version(request, current, t("Bản đang có hiệu lực", "The version in force")),
+        _version(request, replaced, t("Bản bị thay", "The replaced version")),
+    ]
+    for lost in one.lost:
+        had = words.points(str(lost.had))
+        has = words.points(str(lost.has))
+        effect = t(f"điểm giảm từ {had} xuống {has}", f"the points fell from {had} to {has}")
+        lines.append(f"{lost.criterion}: {effect}.")
+    return separated([*lines, _remedy(request, one)], " ")
+
+
+def _version(request: DeskRequest, version: Submission, label: str) -> Fragment:
+    words = request.formatter
+    t = words.t
+    entry = version.entry
+    [row] = request.read.rows(timeline, position=entry.position)
+    facts = [
+        f"{words.source_name(entry.source)} {t('ký lúc', 'signed at')} {words.timestamp(row['time'])}"
+    ]
+    if report := request.read.first(sent_reports, cycle=entry.subject, position=entry.position):
+        facts.append(
+            f"{t('tính là nộp ngày', 'counts as sent on')} {words.format_date(report['rx'])}"
+        )
+    rulebook = request.ledger.frame(entry.subject).rulebook
+    match version.data:
+        case u.ScoreSheetSubmittedV3(unit=unit, marks=marks) if rulebook:
+            total = sum_for_unit(
+                rulebook.scoring, unit, {mark.criterion: mark.points for mark in marks}
+            )
+            facts.append(f"{t('tổng điểm tự chấm', 'self-score')} {words.points(str(total))}")
+        case p.TargetResultReportedV2(value=value):
+            facts.append(f"{t('kết quả', 'result')} {words.points(str(value))}")
+        case _:
+            pass
+    return join(
+        link(f"{words.root}{ROOT}/ban-nop/{entry.position}", label), f": {', '.join(facts)}."
+    )
+
+
+def _remedy(request: DeskRequest, one: DoubtfulReplacement) -> Fragment:
+    t = request.formatter.t
+    advice = t(
+        "Nếu bản bị thay mới đúng, đơn vị đính chính bản đang có hiệu lực theo bản đó.",
+        "If the replaced version is right, the unit corrects the version in force to match it.",
+    )
+    if one.withdrawals:
+        advice = t(
+            "Muốn khôi phục bản bị thay cùng ngày nộp của bản đó, đơn vị rút các bản nộp sau; chỉ rút được khi chưa chốt chấm điểm.",
+            "To restore the replaced version and its date, the unit withdraws each later report while scoring is open.",
+        )
+    label = t("Sửa sai sót", "Put it right")
+    if request.code != one.unit:
+        label = t("Trang sửa sai sót, để gửi cho đơn vị", "The page for this, to send to the unit")
+    address = f"{request.formatter.root}{ROOT}/{one.unit}/sua-sai?muc={one.in_force}"
+    return join(advice, " ", link(address, label, class_="remedy"))

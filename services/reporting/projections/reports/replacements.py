@@ -1,0 +1,115 @@
+"""
+The replacements that a unit may not have meant: by an older submission, or at the cost of its points.
+
+The order of arrival decides what is in force, because a rule on signed times would depend on every device's
+clock. An event that waited in a program's outbox can therefore replace what a clerk sent meanwhile.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.reporting.projections.log.corrections import repeated_items
+from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.recording.records import paper_records
+from services.reporting.projections.reports.sent_reports import sent_reports
+from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.scoring.score_queries import read_reporting
+from thidua.clock import local_day, parse_instant
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from decimal import Decimal
+
+    from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+
+_KINDS: Final[tuple[type[EventData], ...]] = (
+    u.ReportSubmittedV3,
+    u.PeriodReportedV2,
+    u.ScoreSheetSubmittedV3,
+    p.TargetResultReportedV2,
+)
+
+
+class LostPoints(NamedTuple):
+    """A criterion of punctuality, with the points of a replaced report and of the report in force."""
+
+    criterion: str
+    had: Decimal
+    has: Decimal
+
+
+class DoubtfulReplacement(NamedTuple):
+    """
+    The positions of a submission in force and of a version that it replaced.
+
+    ``withdrawals`` is the number of reports to withdraw in order to restore that version; 0 if only a correction can.
+    """
+
+    unit: str
+    in_force: int
+    replaced: int
+    replaces_newer: bool
+    lost: list[LostPoints]
+    withdrawals: int
+
+
+def doubtful_replacements(read: ReadSnapshot, cycle: str) -> list[DoubtfulReplacement]:
+    """Return a year's submissions that replaced a newer one, and its reports that cost a more punctual one its points."""
+    found = []
+    for positions in repeated_items(read, cycle, _KINDS):
+        *earlier, current = read.preload(timeline, "position", positions)
+        reports = [
+            row for row in read.rows(sent_reports, cycle=cycle) if row["position"] in positions
+        ]
+        losses = {row["position"]: _lost_points(read, row) for row in reports[:-1]}
+        newer = _newer_version(read, current, earlier)
+        replaced = newer or max((at for at, lost in losses.items() if lost), default=None)
+        if replaced is None:
+            continue
+        withdrawals = 0
+        if replaced in losses:
+            withdrawals = sum(row["position"] > replaced for row in reports)
+        found.append(
+            DoubtfulReplacement(
+                current["unit"],
+                current["position"],
+                replaced,
+                newer is not None,
+                losses.get(replaced, []),
+                withdrawals,
+            )
+        )
+    return found
+
+
+def _newer_version(read: ReadSnapshot, current: Row, earlier: Sequence[Row]) -> int | None:
+    """Return the last version that somebody else signed after *current*. An outbox may have delivered others in between."""
+    for row in reversed(earlier):
+        if parse_instant(row["time"]) <= parse_instant(current["time"]):
+            continue
+        # One key's events arrive in the order of signing, so a later time shows only that its clock was changed.
+        if row["kid"] != current["kid"] or read.first(paper_records, position=row["position"]):
+            return int(row["position"])
+    return None
+
+
+def _lost_points(read: ReadSnapshot, replaced: Row) -> list[LostPoints]:
+    rulebook = find_rulebook(read, replaced["cycle"])
+    if rulebook is None:
+        return []
+    now = read_reporting(read, replaced["cycle"], replaced["unit"])
+    day = local_day(parse_instant(replaced["rx"]))
+    before = now._replace(days={**now.days, replaced["kind"]: day})
+    compared = (
+        LostPoints(
+            f"{line.code} {line.name_vi}", before.points(line.ladder), now.points(line.ladder)
+        )
+        for line in rulebook.rules.scoring.criteria_for_unit(replaced["unit"]).values()
+        if line.ladder is not None
+    )
+    return [points for points in compared if points.has < points.had]
