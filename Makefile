@@ -105,7 +105,7 @@ test-search: servers
 
 # With ARGS, only the selected pytest tests run. The crash tests mostly wait, so they come first, while CI runs the browser tests.
 test-system: servers
-	@$(call require,belenios-tool,belenios-tool); $(call require,nginx,nginx-light); $(call require,npm,npm); $(call require,pdfsig,poppler-utils); $(call require,gpg,gpg)
+	@$(call require,belenios-tool,belenios-tool); $(call require,nginx,nginx-light); $(call require,npm,npm); $(call require,pdfsig,poppler-utils); $(call require,gpg,gpg); $(call require,soffice,libreoffice-writer libreoffice-calc)
 ifeq ($(ARGS),)
 	@$(MAKE) check-scripts
 	@$(BIN)/python -m tests.faults --short

@@ -78,7 +78,8 @@ def test_the_differing_row_is_shown_with_a_command_that_rebuilds_the_paper(
     monkeypatch.chdir(tmp_path)
     printed = run(archive, "--paper", edited(ranking[0], "row", BODY, "98,5", "99,5")).stdout
     lines = dict(line.strip().partition(": ")[::2] for line in printed.splitlines())
-    assert "equals the log's: 0 of 1" in lines["Passed"]
+    assert printed.startswith("These papers DIFFER from the log: row.docx.")
+    assert "Passed" not in lines
     assert lines["The paper has"] == lines["The rebuilt one has"].replace("98,5", "99,5", 1)
     command = shlex.split(lines["Rebuild it from the log to compare"])
     assert CliRunner().invoke(APP, command[1:]).exit_code == 0

@@ -1,10 +1,14 @@
 """One call or command leads from an address and a fingerprint to a report that can be filed."""
 
+import io
 from dataclasses import replace
 
 import pytest
+from PIL import Image
 
 import thidua
+from services.portal.core.documents.certificates import Printing, calibration_file
+from services.portal.core.documents.details import Details
 from tests.audit.changed_years import archive_of, changed, first, until, withdrawal
 from tests.audit.held_papers import download, edited
 from tests.audit.reports import audit, parts
@@ -13,6 +17,7 @@ from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
+from thidua.excel.container import unpacked
 from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
 from thidua.tlog.notes import unsigned
 
@@ -60,14 +65,13 @@ def test_the_report_shows_what_changed_after_the_conference_with_the_reason_as_t
 def test_the_report_accounts_for_every_file_and_offers_the_rebuilt_paper(revised):
     report, word = revised
     text = parts(report)
-    assert report
-    assert "equals the log's: 2 of 4" in text["I"]
-    assert "DIFFER from the log: sua" in report.conclusion
-    assert "files that were NOT checked (1)" in text["I"]
+    assert (report.exit_code, report.verified.holds) == (9, True)
+    assert "1 different from the log's; 2 the same as the log's; 2 not compared" in text["I"]
+    assert report.conclusion.startswith("These papers DIFFER from the log: sua.docx. The log: all")
     assert "Set up by: Bộ Văn hóa" in text["I"]
-    assert "“98,5” → “99,5”" in text["V"]
+    assert "99,5" in text["Annex"]
     assert "dropped or delayed" in text["II"]
-    assert "anh.pdf" in text["III"]
+    assert "ask for the Word file" in text["V"]
     assert "Sở VHTTDL Lào Cai (LCA) 0/" in text["IV"]
     assert f"rebuilt/{word.name}" in text["V"]
     assert (report.path.parent / "rebuilt" / word.name).read_bytes() == word.read_bytes()
@@ -117,3 +121,32 @@ def test_nothing_is_read_from_a_log_that_cannot_be_replayed(copy, tmp_path):
 def test_rebuilt_papers_are_never_written_among_the_evidence(sealed_year, tmp_path):
     with pytest.raises(thidua.RejectError, match="among the evidence"):
         audit(sealed_year, tmp_path / "out", evidence=tmp_path)
+
+
+def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
+    archive = hold(sealed_year.folder, sealed_year.policy)
+    held = tmp_path / "held"
+    word, _ = download(archive, "xep-hang", held, details=Details({"thu-truong/LCH": "Zxq Văn A"}))
+    code = Image.open(io.BytesIO(unpacked(word.read_bytes())["word/media/image1.png"]))
+    code.convert("L").rotate(8, expand=True, fillcolor=255).save(held / "anh.JPG")
+    Image.new("L", (9, 9)).save(held / "hoi-truong.png")
+    (held / "giay-khen.docx").write_bytes(calibration_file(Printing()))
+    for name in (
+        "Thumbs.db",
+        "desktop.ini",
+        "~$p-hang.docx",
+        ".~lock.a.docx#",
+        "._a.docx",
+        "cu.doc",
+        "ho-so.zip",
+    ):
+        (held / name).write_bytes(b"\0")
+
+    report = audit(archive, tmp_path / "out", evidence=held, language="en")
+
+    assert report.exit_code == 0
+    assert "2 the same apart from their blanks; 5 not compared" in report.conclusion
+    [scan] = (one for one in report.verified.caveats if one.check in {"V11", "V18"})
+    assert scan.en.startswith("anh.JPG: The text was NOT compared: a QR code")
+    for words in ("“Zxq Văn A”", "save it as .docx", "unpack it", "a certificate has no QR code"):
+        assert words in parts(report)["V"]

@@ -7,6 +7,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.features.documents.filed_papers import FiledPapers
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
@@ -56,8 +57,14 @@ class _LogInspection:
     def rebuild(self, papers: list[Paper], position: int) -> list[RebuiltPaper | None]:
         if all(paper.content is None for paper in papers):
             return [None] * len(papers)
-        with replay_read_models(self._archive.pages, position) as read:
-            finder = PaperFinder(self._archive, read)
+        archive = self._archive
+        origin = archive.checkpoint.origin
+        footer = provenance_at_position(
+            archive.files, origin, position, sandbox=origin.startswith("sandbox/")
+        )
+        boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
+        with replay_read_models(archive.pages, position) as read:
+            finder = PaperFinder(read, boxes, footer)
             return [paper.content and finder.find(paper.content) for paper in papers]
 
     def changes_after(self, position: int, cycle: str | None) -> tuple[Change, ...]:

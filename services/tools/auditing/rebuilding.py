@@ -8,7 +8,6 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.features.documents.catalogue import (
     DOCUMENT_KINDS,
     available_documents,
@@ -16,20 +15,25 @@ from services.portal.features.documents.catalogue import (
 )
 from services.portal.features.documents.files import file_extensions, render_file
 from services.reporting.projections.year.cycles import all_cycles
+from services.tools.auditing.paper_blanks import BlankSearch
 from thidua.audit._inspection import RebuiltPaper
 from thidua.audit._paper_files import read_content
 from thidua.excel.container import unpacked
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
     from services.portal.core.documents.blocks import OfficialDocument
+    from services.portal.core.documents.details import Details
+    from services.portal.core.documents.provenance import Provenance
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.audit._office_package import Line
     from thidua.audit._paper_files import Content
-    from thidua.audit.verified_archive import HeldFolder
 
 _MIN_RESEMBLANCE: Final = 0.25
 _MAX_RENDERED: Final = 4
+_NEARLY: Final = 0.9
+"""The share of the best resemblance at which another document, such as another unit's, is compared too."""
 
 
 class _Candidate(NamedTuple):
@@ -43,35 +47,54 @@ class _Candidate(NamedTuple):
 class PaperFinder:
     """The documents at one log position. Offices rename their files, so a paper is found by its words."""
 
-    def __init__(self, archive: HeldFolder, read: ReadSnapshot) -> None:
-        origin = archive.checkpoint.origin
+    def __init__(self, read: ReadSnapshot, boxes: BallotArchiveCache, footer: Provenance) -> None:
         self._read = read
-        self._boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
-        self._footer = provenance_at_position(
-            archive.files, origin, read.position, sandbox=origin.startswith("sandbox/")
-        )
+        self._boxes = boxes
+        self._footer = footer
         self._by_cycle: dict[str, list[_Candidate]] = {}
 
     def find(self, content: Content) -> RebuiltPaper | None:
-        """Return the document that equals *content*, or else the one that resembles it most, if any does."""
-        pairs = _word_pairs(content.lines)
+        """Return the document that equals *content*, or else the one that differs least from it, if any resembles it."""
+        pairs = _word_pairs([line.text for line in content.lines])
 
         def resemblance(candidate: _Candidate) -> float:
-            shared = len(pairs & candidate.word_pairs) / len(pairs | candidate.word_pairs)
-            return shared + _MIN_RESEMBLANCE * (candidate.document.title == content.title)
+            shared = len(pairs & candidate.word_pairs)
+            # Typed text can be far longer than the outline that it fills.
+            of_outline = shared / len(candidate.word_pairs)
+            of_both = shared / len(pairs | candidate.word_pairs)
+            return (of_outline + of_both) / 2
 
-        ranked = sorted(self._candidates(content), key=resemblance, reverse=True)
-        nearest = None
-        for candidate in ranked[:_MAX_RENDERED]:
+        ranked = sorted(self._candidates(content), key=resemblance, reverse=True)[:_MAX_RENDERED]
+        nearest = []
+        for candidate in ranked:
+            if resemblance(candidate) < max(_MIN_RESEMBLANCE, resemblance(ranked[0]) * _NEARLY):
+                break
             rebuilt = self._render(candidate, content.ending)
             if rebuilt.content.digest == content.digest:
                 return rebuilt
-            if nearest is None and resemblance(candidate) >= _MIN_RESEMBLANCE:
-                nearest = rebuilt
-        return nearest
+            nearest.append((candidate, rebuilt))
+        compared = []
+        for candidate, rebuilt in nearest:
+            compared.append(self._compare(content, candidate, rebuilt))
+            if not compared[-1].differences:
+                break
+        return min(compared, key=lambda one: len(one.differences), default=None)
+
+    def _compare(self, content: Content, found: _Candidate, rebuilt: RebuiltPaper) -> RebuiltPaper:
+        def build(details: Details) -> OfficialDocument:
+            kind = DOCUMENT_KINDS[found.kind]
+            built = build_document(self._read, self._boxes, kind, found.cycle, found.about, details)
+            return built or found.document
+
+        def render(document: OfficialDocument) -> Sequence[Line]:
+            return self._render(found._replace(document=document), content.ending).content.lines
+
+        search = BlankSearch(content.lines, rebuilt.content.lines, build, render)
+        blanks, differences = search.compare()
+        return rebuilt._replace(blanks=blanks, differences=differences)
 
     def _candidates(self, content: Content) -> Iterator[_Candidate]:
-        text = " ".join((content.title, *content.lines))
+        text = " ".join(line.text for line in content.lines)
         cycles = all_cycles(self._read)
         named = [cycle for cycle in cycles if str(cycle.year) in text]
         for cycle in named or cycles:

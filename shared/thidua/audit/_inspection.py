@@ -8,6 +8,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
     from contextlib import AbstractContextManager
 
+    from thidua.audit._paper_differences import Difference, FilledBlank
     from thidua.audit._paper_files import Content, Paper
     from thidua.audit.verified_archive import HeldFolder
 
@@ -45,13 +46,15 @@ class Year(NamedTuple):
 
 
 class RebuiltPaper(NamedTuple):
-    """A paper as the log alone gives it."""
+    """A paper as the log alone gives it, with what an auditor's copy has in its blanks and where else that differs."""
 
     cycle: str
     kind: str
     name: str
     raw: bytes
     content: Content
+    blanks: tuple[FilledBlank, ...] = ()
+    differences: tuple[Difference, ...] = ()
 
 
 class Inspection(Protocol):

@@ -1,107 +1,100 @@
-"""The lines in which a paper differs from the rebuilt one, with the edits before the blanks that were filled in."""
+"""What a paper has in its blanks and where it differs from the rebuilt one, in words."""
 
 from __future__ import annotations
 
-import re
-from collections import Counter
-from difflib import SequenceMatcher
+from itertools import takewhile
+from operator import eq
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from thidua._language import both, concat
+from thidua._language import both, concat, join
 from thidua.audit._caveats import printable
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-_BLANK: Final = "…"
-_DRAFT_NOTICE: Final = "BẢN NHÁP"
-_NUMBER: Final = re.compile(r"-?\d+(?:[.,]\d+)*")
+    from thidua.audit._office_package import Line
+
 _MAX_LISTED: Final = 20
-_MAX_COMPARED: Final = 300
-"""The lines, and the words of a line, beyond which nothing is paired: that takes the square of their number."""
+_MAX_LINE: Final = 500
+_MAX_BLANK: Final = 200
+_ABSENT: Final = both("(không có dòng này)", "(no such line)")
+_PLACES: Final = {
+    "header": both("đầu trang", "header"),
+    "footer": both("chân trang", "footer"),
+    "hidden": both("chữ bị ẩn hoặc gạch bỏ", "hidden or struck out"),
+    "deleted": both("đánh dấu xóa", "tracked deletion"),
+    "box": both("khung chữ", "text box"),
+    "note": both("chú thích", "note"),
+    "object": both("hình ảnh hoặc đối tượng", "picture or object"),
+}
+IN_LOG: Final = both("Bản lập lại ghi", "The rebuilt one has")
+IN_PAPER: Final = both("Văn bản ghi", "The paper has")
+
+
+class FilledBlank(NamedTuple):
+    """What a paper has in one of its blanks. The label is Vietnamese, like the paper."""
+
+    label: str
+    text: str
+    is_amount: bool
 
 
 class Difference(NamedTuple):
-    """A line of the paper and its counterpart in the rebuilt one; either can be empty."""
+    """A line of the paper and its counterpart in the rebuilt one; either can be absent."""
 
-    held: str
-    rebuilt: str
-
-    def changed_words(self) -> list[tuple[list[str], list[str]]]:
-        """Return each run of the rebuilt line's words that was replaced, with what the paper has instead."""
-        old = self.rebuilt.split()
-        new = self.held.split()
-        if max(len(old), len(new)) > _MAX_COMPARED:
-            return [(old, new)]
-        steps = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
-        return [(old[a:b], new[c:d]) for kind, a, b, c, d in steps if kind != "equal"]
-
-    def edits(self) -> list[tuple[str, str]]:
-        """Return the changes other than those that a draft asks for: filling its blanks and deleting its notice."""
-        if not self.held and self.rebuilt.startswith(_DRAFT_NOTICE):
-            return []
-        return [
-            (" ".join(old), " ".join(new))
-            for old, new in self.changed_words()
-            if not old or any(_BLANK not in word for word in old)
-        ]
-
-    def is_filled_blank(self) -> bool:
-        """Return whether the line was only completed."""
-        return not self.edits()
-
-    def changes_a_figure(self) -> bool:
-        """Return whether an edit changes a number, which another release's wording seldom does."""
-        return any(_NUMBER.findall(old) != _NUMBER.findall(new) for old, new in self.edits())
+    held: Line | None
+    rebuilt: Line | None
 
 
-def compare_lines(held: Sequence[str], rebuilt: Sequence[str]) -> list[Difference]:
-    """Pair each line that only the paper has with the most similar one that only the rebuilt paper has."""
-    added = list((Counter(held) - Counter(rebuilt)).elements())
-    missing = list((Counter(rebuilt) - Counter(held)).elements())
-    words = {line: set(line.split()) for line in (*added, *missing)}
-    candidates = [
-        (-len(shared) / len(words[new] | words[old]), new_index, old_index)
-        for new_index, new in enumerate(added[:_MAX_COMPARED])
-        for old_index, old in enumerate(missing[:_MAX_COMPARED])
-        if (shared := words[new] & words[old]) or _BLANK in old
-    ]
-    unpaired = dict(enumerate(missing))
-    partners: dict[int, str] = {}
-    for _, new_index, old_index in sorted(candidates):
-        if new_index not in partners and old_index in unpaired:
-            partners[new_index] = unpaired.pop(old_index)
-    found = [Difference(line, partners.get(index, "")) for index, line in enumerate(added)]
-    found += [Difference("", line) for line in unpaired.values()]
-    return sorted(found, key=lambda one: (not one.changes_a_figure(), one.is_filled_blank()))
+def side_by_side(differences: Sequence[Difference]) -> Iterator[tuple[str, str]]:
+    """Yield the rebuilt line and the paper's line of the first differences."""
+    for held, rebuilt in differences[:_MAX_LISTED]:
+        start = 0
+        if held and rebuilt and max(len(held.text), len(rebuilt.text)) > _MAX_LINE:
+            # A long line is cut around the place at which the two part.
+            shared = sum(takewhile(bool, map(eq, held.text, rebuilt.text)))
+            start = max(0, shared - _MAX_LINE // 4)
+        yield _describe_line(rebuilt, start), _describe_line(held, start)
+    if (rest := len(differences) - _MAX_LISTED) > 0:
+        further = both(f"… và {rest} dòng khác.", f"… and further lines ({rest}).")
+        yield further, further
 
 
 def describe_differences(differences: Sequence[Difference]) -> Iterator[str]:
-    """Yield the sentences about the first differences."""
-    for difference in differences[:_MAX_LISTED]:
-        yield from _describe(difference)
-    if (rest := len(differences) - _MAX_LISTED) > 0:
-        yield both(f"… và {rest} dòng khác.", f"… and further lines ({rest}).")
+    """Yield two sentences about each of the first differences."""
+    for rebuilt, held in side_by_side(differences):
+        yield concat(IN_LOG, ": ", rebuilt)
+        yield concat(IN_PAPER, ": ", held)
 
 
-def _describe(difference: Difference) -> Iterator[str]:
-    held = f": {_quoted(difference.held)}"
-    rebuilt = f": {_quoted(difference.rebuilt)}"
-    if not difference.held:
-        yield concat(both("Văn bản không có dòng", "The paper lacks the line"), rebuilt)
-    elif not difference.rebuilt:
-        yield concat(both("Văn bản có thêm dòng", "The paper adds the line"), held)
-    elif difference.is_filled_blank():
-        yield concat(both("Điền vào chỗ trống", "Filled in"), held)
-    else:
-        label = both("Khác câu chữ (sổ → văn bản)", "Other words (log → paper)")
-        if difference.changes_a_figure():
-            label = both("KHÁC SỐ LIỆU (sổ → văn bản)", "OTHER FIGURES (log → paper)")
-        edits = "; ".join(f"{_quoted(old)} → {_quoted(new)}" for old, new in difference.edits())
-        yield concat(label, f": {edits}")
-        yield concat(both("Bản lập lại ghi", "The rebuilt one has"), rebuilt)
-        yield concat(both("Văn bản ghi", "The paper has"), held)
+def describe_blanks(blanks: Sequence[FilledBlank]) -> Iterator[str]:
+    """Yield a sentence with the amounts in a paper's blanks, and one with their other contents."""
+    groups = {
+        True: both("SỐ TIỀN điền thêm, chưa được xác nhận", "AMOUNTS filled in, unconfirmed"),
+        False: both("Điền thêm, chưa được xác nhận", "Filled in, unconfirmed"),
+    }
+    for is_amount, heading in groups.items():
+        texts = {
+            one.text.casefold(): _quoted(one.text, _MAX_BLANK)
+            for one in blanks
+            if one.is_amount == is_amount
+        }
+        if texts:
+            yield concat(heading, ": ", join("; ", texts.values()), ".")
 
 
-def _quoted(text: str) -> str:
-    return f"“{printable(text, 500)}”"
+def _describe_line(line: Line | None, start: int) -> str:
+    if line is None:
+        return _ABSENT
+    text = line.text
+    if start:
+        text = f"[…] {text[start:]}"
+    if line.place in _PLACES:
+        return concat("(", _PLACES[line.place], ") ", _quoted(text, _MAX_LINE))
+    return _quoted(text, _MAX_LINE)
+
+
+def _quoted(text: str, limit: int) -> str:
+    if len(text) > limit:
+        text = f"{text[: limit // 2]} […] {text[-limit // 2 :]}"
+    return f"“{printable(text, len(text))}”"

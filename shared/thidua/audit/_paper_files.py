@@ -1,4 +1,4 @@
-"""The reading of an auditor's papers: Word and Excel files of the product, and the text of their QR codes."""
+"""The reading of an auditor's papers: Word and Excel files of the product, and pictures or texts of their QR codes."""
 
 from __future__ import annotations
 
@@ -9,14 +9,16 @@ import re
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
-from xml.parsers import expat
 
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
 from thidua.audit._caveats import printable
+from thidua.audit._office_package import Line, Package
+from thidua.audit._sheet_lines import read_sheet_lines
+from thidua.audit._word_lines import read_word_lines
+from thidua.client._receipt_files import files_in
 from thidua.excel.container import MAX_FILE, bounded, unpacked
 from thidua.excel.faults import SheetCode, WorkbookError
-from thidua.excel.scanning import parse_xml
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
@@ -32,9 +34,35 @@ _PRINTED_CHECKPOINT: Final = re.compile(
 )
 """Releases 0.1.0 and 0.2.0 printed the beginning of the root instead of a QR code."""
 _FOOTER: Final = "lập từ sổ thi đua"
-_CERTIFICATE: Final = b'w:bottom="850" w:left="850" w:header="0" w:footer="0"'
+_CERTIFICATE: Final = {"bottom": "850", "left": "850", "header": "0", "footer": "0"}
 """A certificate is printed on a blank, so it has no footer and is known only by its margins."""
-_TEXT_PART: Final = re.compile(r"word/(document|footer\d*)\.xml|xl/worksheets/[^/]+\.xml")
+_PICTURE_SUFFIXES: Final = (".png", ".jpg", ".jpeg")
+_PICTURE_SIGNATURES: Final = (b"\x89PNG", b"\xff\xd8\xff")
+_OLD_FORMAT: Final = both(
+    "tệp có định dạng cũ; hãy mở rồi lưu lại thành .docx hoặc .xlsx",
+    "the file has an old format; open it, and save it as .docx or .xlsx",
+)
+_ADVICE_BY_SUFFIX: Final = {
+    ".pdf": both(
+        "không đọc tệp PDF; hãy xin tệp Word, hoặc chụp trang có mã QR thành ảnh PNG, JPEG",
+        "a PDF is not read; ask for the Word file, or save the page with the QR code as a PNG or JPEG",
+    ),
+    ".doc": _OLD_FORMAT,
+    ".xls": _OLD_FORMAT,
+    ".zip": both(
+        "không đọc tệp ZIP; hãy giải nén vào thư mục tài liệu",
+        "a ZIP file is not read; unpack it into the folder of evidence",
+    ),
+}
+_IS_CERTIFICATE: Final = both(
+    "bằng khen, giấy khen không có mã QR; hãy so bằng mắt với quyết định tặng thưởng",
+    "a certificate has no QR code; compare it with the award's decision by eye",
+)
+_NO_CODE_IN_PICTURE: Final = both(
+    "không thấy mã QR của sổ; hãy chụp gần mã đó, thành ảnh không quá 16 triệu điểm ảnh",
+    "no QR code of a log was found; photograph the code from nearby, with at most 16 megapixels",
+)
+_NEEDS_EXTRA: Final = both("cần cài thidua[papers]", "this needs thidua[papers]")
 _NO_CHECKPOINT: Final = both("không thấy mã QR của sổ", "no QR code of a log was found")
 _NO_CODE: Final = both(
     "không phải tệp Word, Excel hay nội dung mã QR (tên sổ, số mục, mã băm)",
@@ -58,10 +86,10 @@ class Content(NamedTuple):
     """
 
     ending: str
-    title: str
-    lines: tuple[str, ...]
+    lines: tuple[Line, ...]
     digest: bytes
     is_of_product: bool
+    is_certificate: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +102,8 @@ class Paper:
     fault: str = ""
     attachment: Path | None = None
     """The path, if it was given as a file that the log should cite. It then counts as a paper only if no event does."""
+    is_excused: bool = False
+    """Whether it is only listed as not compared, because no checkpoint can be expected of such a file."""
 
 
 def read_papers(given: Iterable[str | Path]) -> list[Paper]:
@@ -92,24 +122,43 @@ def read_papers(given: Iterable[str | Path]) -> list[Paper]:
             if not path.is_dir():
                 papers += _read_file(path, path.name)
                 continue
-            files = [file for file in sorted(path.rglob("*")) if is_paper_file(file)]
+            files = [file for file in files_in(path) if is_paper_file(file)]
         except OSError as error:
             papers.append(Paper(printable(str(item)), fault=os_reason(error)))
             continue
-        for file in files:
-            papers += _read_file(file, file.relative_to(path).as_posix())
-        if not files:
+        found = [
+            paper
+            for file in files
+            for paper in _read_file(file, file.relative_to(path).as_posix())
+            if paper.checkpoint or not _is_copy(file)
+        ]
+        papers += found
+        if not found:
             fault = both("thư mục không có văn bản nào", "the folder has no paper")
             papers.append(Paper(printable(str(item)), fault=fault))
     return papers
 
 
+def read_evidence_file(path: Path, name: str) -> list[Paper]:
+    """Read a paper for the auditor's report, whose result a certificate or an unreadable copy does not change."""
+    papers = _read_file(path, name)
+    first = papers[0]
+    is_certificate = first.content is not None and first.content.is_certificate
+    if first.checkpoint is None and (is_certificate or _is_copy(path)):
+        return [replace(first, is_excused=True)]
+    return papers
+
+
+def _is_copy(path: Path) -> bool:
+    """Return whether a file has a format into which offices scan, convert or pack their papers."""
+    return path.suffix.lower() in {*_PICTURE_SUFFIXES, *_ADVICE_BY_SUFFIX}
+
+
 def is_paper_file(path: Path) -> bool:
     """Return whether a file among others is meant as a paper, even if its checkpoint is damaged."""
-    # Word keeps a lock file with this prefix beside an open document.
-    if not path.is_file() or path.name.startswith("~$"):
+    if not path.is_file():
         return False
-    if path.suffix.lower() in _OFFICE_SUFFIXES:
+    if path.suffix.lower() in _OFFICE_SUFFIXES or _is_copy(path):
         return True
     try:
         return bool(re.match(rb"\s*[!-~]+[./][!-~]+\s+[0-9]+\s", as_utf8(_read_start(path))[:256]))
@@ -145,6 +194,14 @@ def _read_start(path: Path) -> bytes:
 
 
 def _read_file(path: Path, name: str) -> list[Paper]:
+    papers = _read_checkpoints(path, name)
+    advice = _ADVICE_BY_SUFFIX.get(path.suffix.lower())
+    if advice and papers[0].fault and path.is_file():
+        return [replace(papers[0], fault=advice)]
+    return papers
+
+
+def _read_checkpoints(path: Path, name: str) -> list[Paper]:
     name = printable(name, 200)
     try:
         raw = bounded(_read_start(path))
@@ -156,11 +213,28 @@ def _read_file(path: Path, name: str) -> list[Paper]:
         return [Paper(name, fault=os_reason(error))]
     except WorkbookError as error:
         if error.fault.code is SheetCode.FILE_TOO_LARGE:
-            return [Paper(name, fault=both("tệp quá lớn", "the file is too large"))]
+            return [
+                Paper(
+                    name,
+                    fault=both(
+                        "tệp quá lớn; giới hạn là 5 MB", "the file is too large; the limit is 5 MB"
+                    ),
+                )
+            ]
         fault = both("tệp bị hỏng hoặc không an toàn", "the file is damaged or unsafe")
         return [Paper(name, fault=fault)]
+    if raw.startswith(_PICTURE_SIGNATURES):
+        return _read_picture(name, raw)
     checkpoints = parse_codes(as_utf8(raw).decode(errors="replace"))
     return [Paper(name, one) for one in checkpoints] or [Paper(name, fault=_NO_CODE)]
+
+
+def _read_picture(name: str, raw: bytes) -> list[Paper]:
+    try:
+        checkpoints = sorted(_scan_pictures([raw]))
+    except ImportError:
+        return [Paper(name, fault=_NEEDS_EXTRA)]
+    return [Paper(name, one) for one in checkpoints] or [Paper(name, fault=_NO_CODE_IN_PICTURE)]
 
 
 def _read_office_file(name: str, parts: Mapping[str, bytes]) -> Paper:
@@ -168,11 +242,14 @@ def _read_office_file(name: str, parts: Mapping[str, bytes]) -> Paper:
     try:
         checkpoints = _scan_pictures(part for path, part in parts.items() if "/media/" in path)
     except ImportError:
-        fault = both("cần cài thidua[papers]", "this needs thidua[papers]")
-        return Paper(name, content=content, fault=fault)
+        return Paper(name, content=content, fault=_NEEDS_EXTRA)
     if not checkpoints:
-        for origin, size, root in _PRINTED_CHECKPOINT.findall("\n".join(content.lines)):
+        for origin, size, root in _PRINTED_CHECKPOINT.findall(
+            "\n".join(line.text for line in content.lines)
+        ):
             checkpoints.add(PaperCheckpoint(origin, int(size), bytes.fromhex(root)))
+    if not checkpoints and content.is_certificate:
+        return Paper(name, content=content, fault=_IS_CERTIFICATE)
     if not checkpoints:
         return Paper(name, content=content, fault=_NO_CHECKPOINT)
     if len(checkpoints) > 1:
@@ -205,71 +282,25 @@ def _scan_pictures(pictures: Iterable[bytes]) -> set[PaperCheckpoint]:
 
 def read_content(parts: Mapping[str, bytes]) -> Content:
     """Return what the unpacked *parts* of a Word or Excel file show; raise ``WorkbookError`` for unsafe XML."""
-    strings = _read_lines(parts.get("xl/sharedStrings.xml"), {})
-    shared = {str(number): text for number, text in enumerate(strings)}
     digest = hashlib.sha256()
-    lines: list[str] = []
     for path, part in sorted(parts.items()):
         if not path.startswith("docProps/"):
             digest.update(path.encode() + b"\0" + hashlib.sha256(part).digest())
-        if _TEXT_PART.fullmatch(path):
-            lines += filter(None, _read_lines(part, shared))
-    title = "".join(_read_lines(parts.get("docProps/core.xml"), {}))
-    ending = "xlsx" if "xl/workbook.xml" in parts else "docx"
-    has_footer = any(_FOOTER in line.lower() for line in lines)
-    is_certificate = _CERTIFICATE in parts.get("word/document.xml", b"")
-    is_dossier = "danh-muc.docx" in parts
-    is_of_product = has_footer or is_certificate or is_dossier
-    return Content(ending, title, tuple(lines), digest.digest(), is_of_product)
-
-
-def _read_lines(part: bytes | None, shared: Mapping[str, str]) -> list[str]:
-    if part is None:
-        return []
-    reader = _LineReader(shared)
-    parser = expat.ParserCreate()
-    parser.buffer_text = True
-    parser.StartElementHandler = reader.start
-    parser.EndElementHandler = reader.end
-    parser.CharacterDataHandler = reader.text
-    parse_xml(part, parser)
-    return reader.lines
-
-
-class _LineReader:
-    """The expat handlers that collect a line for each paragraph, table row, shared string and title."""
-
-    def __init__(self, shared: Mapping[str, str]) -> None:
-        self.lines: list[str] = []
-        self._shared = shared
-        self._pieces: list[str] = []
-        self._element = ""
-        self._in_row = False
-        self._is_shared = False
-        # Cells can repeat one long shared string, so the text may be far longer than the file.
-        self._shared_left = MAX_FILE // 10
-
-    def start(self, tag: str, attributes: dict[str, str]) -> None:
-        self._element = tag.rpartition(":")[2]
-        if self._element == "tr":
-            self._in_row = True
-        elif self._element == "c":
-            self._is_shared = attributes.get("t") == "s"
-
-    def text(self, data: str) -> None:
-        if self._element == "v" and self._is_shared:
-            string = self._shared.get(data, "")[: self._shared_left]
-            self._shared_left -= len(string)
-            self._pieces.append(string)
-        elif self._element in {"t", "v", "title"}:
-            self._pieces.append(data)
-
-    def end(self, tag: str) -> None:
-        name = tag.rpartition(":")[2]
-        self._element = ""
-        if name in {"c", "br"} or (name == "p" and self._in_row):
-            self._pieces.append(" ")
-        elif name in {"p", "tr", "row", "si", "title"}:
-            self.lines.append(" ".join("".join(self._pieces).split()))
-            self._pieces.clear()
-            self._in_row = False
+    package = Package(parts)
+    main = package.first_related("", "officeDocument")
+    root = package.tree(main)
+    ending = "docx"
+    read_lines = read_word_lines
+    if root.tag == "workbook":
+        ending = "xlsx"
+        read_lines = read_sheet_lines
+    try:
+        lines = read_lines(package, main)
+    except RecursionError:
+        raise WorkbookError(SheetCode.FILE_UNSAFE, "XML", "") from None
+    has_footer = any(_FOOTER in line.text.lower() for line in lines)
+    has_margins = any(_CERTIFICATE.items() <= one.attrib.items() for one in root.iter("pgMar"))
+    is_of_product = has_footer or has_margins or "danh-muc.docx" in parts
+    return Content(
+        ending, tuple(lines), digest.digest(), is_of_product, has_margins and not has_footer
+    )

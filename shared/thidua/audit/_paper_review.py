@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal
 from thidua._language import Language, both, concat, in_language
 from thidua.audit._causes import Loss
 from thidua.audit._caveats import Caveat, Severity, printable
-from thidua.audit._paper_differences import Difference, compare_lines
+from thidua.audit._paper_differences import Difference, FilledBlank
 from thidua.tlog.merkle import HASH_SIZE
 
 if TYPE_CHECKING:
@@ -23,7 +23,18 @@ if TYPE_CHECKING:
 State = Literal[
     "continued", "disagrees", "restored", "beyond-copy", "other-log", "unreadable", "not-checked"
 ]
-_NOT_CONFIRMED: Final = both("Nội dung CHƯA được xác nhận", "The text was NOT confirmed")
+Comparison = Literal["same", "blanks-filled", "different", "not-compared"]
+_COMPARISONS: Final = {
+    "same": both("Nội dung trùng với văn bản lập lại từ sổ.", "The text is the same as the log's."),
+    "blanks-filled": both(
+        "Nội dung trùng với sổ, trừ các chỗ trống đã điền.",
+        "The text is the same as the log's, apart from its blanks.",
+    ),
+    "different": both(
+        "Nội dung KHÁC văn bản lập lại từ sổ. Nguyên nhân có thể là văn bản bị sửa, hoặc được lập theo câu chữ của phiên bản khác.",
+        "The text DIFFERS from the log's. The cause could be an edit, or another release's wording.",
+    ),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,54 +58,59 @@ class PaperCheck:
         return self.rebuilt.content.digest == self.paper.content.digest
 
     @property
+    def comparison(self) -> Comparison:
+        """How the text compares with the log's. Unlike ``is_text_confirmed``, it allows for saving in an office program."""
+        if self.rebuilt is None:
+            return "not-compared"
+        if self.differences:
+            return "different"
+        if self.blanks:
+            return "blanks-filled"
+        return "same"
+
+    @property
     def text_finding(self) -> str:
-        """The sentence that says whether the text is confirmed, and otherwise why not."""
-        if self.is_text_confirmed:
-            return both(
-                "Nội dung được xác nhận: trùng với văn bản lập lại từ sổ.",
-                "The text is confirmed: it equals the paper rebuilt from the log.",
-            )
+        """The sentence that says how the text compares with the log's, or why it was not compared."""
+        if self.rebuilt is not None:
+            return _COMPARISONS[self.comparison]
+        heading = both("Nội dung CHƯA được đối chiếu", "The text was NOT compared")
         if self.state != "continued":
-            return concat(_NOT_CONFIRMED, ".")
+            return concat(heading, ".")
+        reason = both(
+            "không lập lại được văn bản nào giống tệp này",
+            "no paper like this file could be rebuilt",
+        )
         if self.paper.content is None:
             reason = both(
                 "mã QR không chứa nội dung văn bản", "a QR code does not contain the text"
             )
-        elif self.rebuilt is None:
-            reason = both("không lập lại được văn bản này", "this paper could not be rebuilt")
-        elif self.rebuilt.content.lines == self.paper.content.lines:
-            reason = both(
-                "tệp có định dạng hoặc hình ảnh khác bản lập lại từ sổ, nên cần so hai bản bằng mắt",
-                "its formatting or pictures differ from the rebuilt paper, so compare the two by eye",
-            )
-        elif self.differences and not self.differs:
-            reason = both(
-                "văn bản có nội dung điền vào chỗ trống, mà sổ không lưu; không thấy câu chữ nào khác bị sửa",
-                "blanks were filled in with values that the log does not have; no other changed words were found",
-            )
-        else:
-            reason = both(
-                "văn bản KHÁC bản lập lại từ sổ, do bị sửa hoặc do lập theo mẫu của phiên bản khác",
-                "it DIFFERS from the rebuilt paper, because it was edited or has another release's layout",
-            )
-        return concat(_NOT_CONFIRMED, ": ", reason, ".")
+        return concat(heading, ": ", reason, ".")
 
     @property
     def differences(self) -> list[Difference]:
-        """The lines in which the paper differs from the rebuilt one."""
-        if self.rebuilt is None or self.paper.content is None:
+        """The lines in which the paper differs from the rebuilt one, outside its blanks."""
+        if self.rebuilt is None:
             return []
-        return compare_lines(self.paper.content.lines, self.rebuilt.content.lines)
+        return list(self.rebuilt.differences)
+
+    @property
+    def blanks(self) -> list[FilledBlank]:
+        """What the paper has in its blanks, which the log cannot confirm."""
+        if self.rebuilt is None:
+            return []
+        return list(self.rebuilt.blanks)
 
     @property
     def differs(self) -> bool:
-        """Whether the paper's words differ from the rebuilt one's outside its blanks."""
-        return not all(difference.is_filled_blank() for difference in self.differences)
+        """Whether the paper differs from the rebuilt one outside its blanks."""
+        return bool(self.differences)
 
     @property
-    def has_other_figures(self) -> bool:
-        """Whether a number outside the paper's blanks differs from the rebuilt one's."""
-        return any(difference.changes_a_figure() for difference in self.differences)
+    def needs_text_caveat(self) -> bool:
+        """Whether the checkpoint agrees, and the text gives a finding. Filled blanks give none, except in an attachment."""
+        if self.state != "continued" or self.is_text_confirmed:
+            return False
+        return self.rebuilt is None or self.differs or self.paper.attachment is not None
 
     def checkpoint_caveat(self) -> Caveat:
         """Return the finding for a paper whose checkpoint the log does not continue."""
@@ -106,7 +122,10 @@ class PaperCheck:
         if self.paper.attachment is None:
             return self._caveat("paper-text", "V11", self.text_finding, Severity.WARNING)
         # It could be an edited copy of a paper that an event cites, so it must not pass as that file.
-        uncited = both("Không sự kiện nào dẫn tệp này.", "No event cites this file.")
+        uncited = both(
+            "Không sự kiện nào dẫn tệp này, và tệp không trùng hoàn toàn với bản lập lại.",
+            "No event cites this file, and it is not identical to the rebuilt one.",
+        )
         finding = concat(uncited, " ", self.text_finding)
         return self._caveat("paper-text", "V17", finding, Severity.INCONCLUSIVE)
 
@@ -122,6 +141,8 @@ class PaperCheck:
             "size": self.paper.checkpoint and self.paper.checkpoint.size,
             "state": self.state,
             "text_confirmed": self.is_text_confirmed,
+            "comparison": self.comparison,
+            "blanks": [blank._asdict() for blank in self.blanks],
             **_texts(concat(self.finding, " ", self.text_finding)),
             "rebuilt": None,
             "changes": None,

@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from xml.etree.ElementTree import Element, SubElement, tostring
 
 from thidua._language import Language, both, concat, in_language
-from thidua.audit._caveats import Severity
+from thidua.audit._caveats import Caveat, Severity
 from thidua.audit._coverage import summarise_coverage
-from thidua.audit._paper_differences import describe_differences
+from thidua.audit._paper_differences import IN_LOG, IN_PAPER, describe_blanks, side_by_side
 from thidua.audit._verdict import (
     describe_steps,
     distinct_changes,
-    format_verdict,
     list_unproven,
     offer_rebuilt_paper,
     summarise_changes,
+    verdict_paragraphs,
 )
 from thidua.audit.checks import CHECKS, Verdict
 
@@ -66,8 +66,8 @@ _FOLLOW_UPS: Final = {
         "Ask that office to confirm that its own staff hold this key.",
     ),
     "file-not-used": both(
-        "Tệp này chưa được đối chiếu. Nếu là bản PDF hoặc ảnh của văn bản, hãy quét mã QR và lưu nội dung vào một tệp .txt.",
-        "This file was not checked. For a PDF or a photograph of a paper, scan its QR code and save the text in a .txt file.",
+        "Tệp này không phải biên nhận hay văn bản của sổ, nên chưa được đối chiếu.",
+        "This file is neither receipts nor a paper of the log, so it was not checked.",
     ),
 }
 _RESULTS_VI: Final = {
@@ -179,6 +179,7 @@ def render_report(scope: Scope, found: Verified | str, language: Language) -> st
         _add_changes(page, found)
         _add_records(page, found)
         _add_signature(page)
+        _add_differences(page, found)
         _add_checks(page, found)
     return f"<!doctype html>\n{tostring(page.root, encoding='unicode', method='html')}\n"
 
@@ -193,16 +194,31 @@ def _describe_scope(scope: Scope) -> list[str]:
     ]
 
 
-def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
+def _findings(found: Verified) -> list[Caveat]:
+    """Return the findings other than those on a paper's text, which has its own part."""
+    return [caveat for caveat in found.caveats if caveat.kind != "paper-text"]
+
+
+def _list_attention(found: Verified) -> list[str]:
+    """Return what a person has to follow up, each with the part that has the details."""
     remarks = []
-    if found.fails:
+    if found.fails or any(check.differs for check in found.papers):
         remarks.append(_KEEP_EVIDENCE)
-    if count := sum(caveat.count for caveat in found.caveats):
+    if any(check.differs for check in found.papers):
+        vi = "Các dòng khác sổ nêu tại phụ lục. Nguyên nhân có thể là văn bản bị sửa, hoặc được lập theo câu chữ của phiên bản khác."
+        en = "The annex has the lines that differ. The cause could be an edit, or another release's wording."
+        remarks.append(both(vi, en))
+    if count := sum(caveat.count for caveat in _findings(found)):
         vi = f"Có {count} điểm cần xác minh thêm, nêu tại phần III."
         remarks.append(both(vi, f"Part III has findings to follow up ({count})."))
-    if count := sum(not check.is_text_confirmed for check in found.papers):
-        vi = f"Có {count} văn bản CHƯA được xác nhận nội dung, nêu tại phần V."
-        remarks.append(both(vi, f"Part V has papers whose text was NOT confirmed ({count})."))
+    if count := sum(check.rebuilt is None for check in found.papers):
+        vi = f"Có {count} văn bản CHƯA được đối chiếu nội dung; lý do và cách làm nêu tại phần V."
+        remarks.append(both(vi, f"Part V says which papers were NOT compared, and why ({count})."))
+    if count := sum(any(one.is_amount for one in check.blanks) for check in found.papers):
+        vi = f"Có {count} văn bản điền số tiền mà sổ không lưu, nêu tại phần V."
+        remarks.append(
+            both(vi, f"Part V has papers with amounts that the log cannot confirm ({count}).")
+        )
     if count := sum(caveat.count for caveat in found.caveats if caveat.kind == "file-not-used"):
         vi = f"Có {count} tệp KHÔNG được đối chiếu, nêu tại phần III."
         remarks.append(both(vi, f"Part III names files that were NOT checked ({count})."))
@@ -212,7 +228,16 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
     if found.origin.startswith("sandbox/"):
         vi = "Đây là sổ thử, không có giá trị chính thức."
         remarks.append(both(vi, "This is a sandbox, which has no official standing."))
-    page.box("verdict", format_verdict(found), remarks)
+    return remarks
+
+
+def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
+    first, *others = verdict_paragraphs(found)
+    page.box("verdict", first, others)
+    if remarks := _list_attention(found):
+        page.add("h3", both("Cần lưu ý", "For your attention"))
+        page.bullets(remarks)
+    page.add("h3", both("Phạm vi kiểm tra", "What was audited"))
     page.bullets(
         [
             both("Tên sổ", "Log") + f": {found.origin}",
@@ -273,7 +298,7 @@ def _add_unproven(page: _Page, found: Verified) -> None:
 def _add_caveats(page: _Page, found: Verified) -> None:
     page.section("Những điểm cần xác minh", "Findings")
     rows: list[_Row] = []
-    for caveat in found.caveats:
+    for caveat in _findings(found):
         text = in_language(page.language.choose(caveat.vi, caveat.en), page.language)
         summary = in_language(caveat.summary, page.language)
         lines = [concat(_SEVERITIES[caveat.severity], ": ", text)]
@@ -328,15 +353,22 @@ def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
     page.section("Văn bản đã đối chiếu", "Papers checked")
     papers = sorted(
         found.papers,
-        key=lambda check: (not check.has_other_figures, not check.differs, check.is_text_confirmed),
+        key=lambda check: (not check.differs, check.rebuilt is not None, not check.blanks),
     )
     if papers:
         vi = "Chỉ văn bản được lưu từ trước khi kiểm tra mới giúp phát hiện việc viết lại sổ."
         page.add(
             "p", both(vi, "Only a paper that was kept before the audit can reveal a rewritten log.")
         )
-    rows: list[_Row] = [[check.paper.name, _describe_paper(check, scope)] for check in papers]
-    page.table("named", [both("Văn bản", "Paper"), both("Kết quả đối chiếu", "Finding")], rows)
+    names_by_finding: dict[tuple[str, ...], list[str]] = {}
+    for check in papers:
+        names_by_finding.setdefault(tuple(_describe_paper(check, scope)), []).append(
+            check.paper.name
+        )
+    rows: list[_Row] = [[names, list(finding)] for finding, names in names_by_finding.items()]
+    page.table(
+        "named small", [both("Văn bản", "Paper"), both("Kết quả đối chiếu", "Finding")], rows
+    )
     listed_later = {change for year in found._years or () for change in year.changes or ()}
     changes = distinct_changes(found)
     if listed_later.intersection(changes):
@@ -348,14 +380,34 @@ def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
 
 
 def _describe_paper(check: PaperCheck, scope: Scope) -> list[str]:
-    lines = [check.finding, check.text_finding, *describe_differences(check.differences)]
-    if check.rebuilt is not None and not check.is_text_confirmed:
+    if check.state != "continued":
+        return [concat(check.text_finding, " ", check.finding)]
+    lines = [check.text_finding, *describe_blanks(check.blanks)]
+    if check.rebuilt is None:
+        vi = "Thay YEAR bằng mã năm ghi ở phần VI."
+        command = offer_rebuilt_paper(check, scope.copy, ["--fingerprint", scope.fingerprint])
+        lines = [
+            check.finding,
+            *lines,
+            *command,
+            both(vi, "Replace YEAR with a year's code from part VI."),
+        ]
+    elif check.differs:
         offer = both("Bản lập lại để so", "The rebuilt paper, to compare")
         lines.append(offer + f": {REBUILT_FOLDER}/{check.rebuilt.name}")
-    elif command := offer_rebuilt_paper(check, scope.copy, ["--fingerprint", scope.fingerprint]):
-        vi = "Thay YEAR bằng mã năm ghi ở phần VI."
-        lines += [*command, both(vi, "Replace YEAR with a year's code from part VI.")]
-    return lines + summarise_changes(check)
+    # Results that were only added later are the year's ordinary course, and part VI lists them.
+    if any(change.before for change in check.changes or ()):
+        lines += summarise_changes(check)
+    return lines
+
+
+def _add_differences(page: _Page, found: Verified) -> None:
+    papers = [check for check in found.papers if check.differs]
+    if papers:
+        page.add("h2", both("Phụ lục. Những dòng khác sổ", "Annex. The lines that differ"))
+    for check in papers:
+        page.add("h3", check.paper.name)
+        page.table("even", [IN_LOG, IN_PAPER], list(side_by_side(check.differences)))
 
 
 def _add_results(page: _Page, found: Verified) -> None:
@@ -436,5 +488,7 @@ def _add_checks(page: _Page, found: Verified) -> None:
             outcome.append(result._detail)
         rows.append([result.check, both(check.title_vi, check.title_en), outcome])
     page.table(
-        "numbered", [both("Mã", "No."), both("Phép kiểm", "Check"), both("Kết quả", "Result")], rows
+        "numbered small",
+        [both("Mã", "No."), both("Phép kiểm", "Check"), both("Kết quả", "Result")],
+        rows,
     )

@@ -155,7 +155,7 @@ class Review:
         for check in self.papers:
             if check.state == "continued":
                 passed["V11"] += 1
-            else:
+            elif not check.paper.is_excused:
                 self.caveats.add(check.checkpoint_caveat())
         return passed
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+from collections import Counter
 from typing import TYPE_CHECKING
 
 from thidua._language import both, concat, join
@@ -34,9 +35,21 @@ _MALFORMED = both(
 )
 _TRUTH = both("nội dung các đơn vị báo cáo là đúng sự thật", "that what the units reported is true")
 _PAPER_TEXT = both(
-    "các văn bản chưa xác nhận được nội dung cũng ghi đúng như sổ",
-    "that the unconfirmed papers say what the log says",
+    "các văn bản chưa đối chiếu cũng ghi đúng như sổ",
+    "that the papers that were not compared say what the log says",
 )
+_BLANKS = both(
+    "nội dung điền vào chỗ trống của các văn bản là đúng",
+    "that what was filled into the papers' blanks is right",
+)
+_PAPER_GROUPS = {
+    "different": both("khác sổ", "different from the log's"),
+    "same": both("trùng với sổ", "the same as the log's"),
+    "blanks-filled": both(
+        "trùng với sổ trừ các chỗ trống đã điền", "the same apart from their blanks"
+    ),
+    "not-compared": both("chưa đối chiếu nội dung", "not compared"),
+}
 
 
 def format_answer(verified: Verified, *, lists_warnings: bool = True) -> str:
@@ -61,16 +74,27 @@ def format_answer(verified: Verified, *, lists_warnings: bool = True) -> str:
 
 def format_verdict(verified: Verified) -> str:
     """Return what went wrong, or what was proven."""
+    return join(" ", verdict_paragraphs(verified))
+
+
+def verdict_paragraphs(verified: Verified) -> list[str]:
+    """Return what is said of the papers that differ, of the log, and of all papers."""
+    return [*name_differing_papers(verified), _judge_log(verified), *_count_papers(verified)]
+
+
+def _judge_log(verified: Verified) -> str:
     if verified.fails:
         return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified._summary)
     if not verified.holds:
         return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified._summary)
-    sentences = [
-        both(
-            f"ĐÚNG: {verified.size} mục của sổ đều có chữ ký hợp lệ, không bị sửa sau khi niêm phong và được xét đúng quy tắc.",
-            f"Passed: all {verified.size} entries are validly signed, unchanged since sealing and decided as the rules require.",
-        )
-    ]
+    heading = both("ĐÚNG", "Passed")
+    if name_differing_papers(verified):
+        heading = both("Về sổ", "The log")
+    proven = both(
+        f"{verified.size} mục của sổ đều có chữ ký hợp lệ, không bị sửa sau khi niêm phong và được xét đúng quy tắc.",
+        f"all {verified.size} entries are validly signed, unchanged since sealing and decided as the rules require.",
+    )
+    sentences = [concat(heading, ": ", proven)]
     if _verdicts(verified)["V18"] is Verdict.HOLDS:
         sentences.append(
             both(
@@ -79,15 +103,20 @@ def format_verdict(verified: Verified) -> str:
             )
         )
         sentences.append(summarise_coverage(verified.coverage))
-    if papers := len(verified.papers):
-        confirmed = sum(check.is_text_confirmed for check in verified.papers)
-        sentences.append(
-            both(
-                f"Sổ khớp với mã xác nhận của {papers} văn bản đọc được; số văn bản xác nhận được nội dung: {confirmed}/{papers}.",
-                f"The log continues each paper's checkpoint; papers whose text equals the log's: {confirmed} of {papers}.",
-            )
-        )
-    sentences[1:1] = _name_differing_papers(verified)
+    if continued := sum(check.state == "continued" for check in verified.papers):
+        vi = f"Sổ khớp với mã xác nhận của {continued} văn bản."
+        sentences.append(both(vi, f"The log continues the papers' checkpoints ({continued})."))
+    return join(" ", sentences)
+
+
+def _count_papers(verified: Verified) -> list[str]:
+    counts = Counter[str](check.comparison for check in verified.papers)
+    if not counts:
+        return []
+    groups = (
+        concat(f"{counts[group]} ", text) for group, text in _PAPER_GROUPS.items() if counts[group]
+    )
+    sentences = [concat(both("Về văn bản", "The papers"), ": ", join("; ", groups), ".")]
     if any(change.before for check in verified.papers for change in check.changes or ()):
         sentences.append(
             both(
@@ -95,25 +124,15 @@ def format_verdict(verified: Verified) -> str:
                 "Results changed after a paper was made.",
             )
         )
-    return join(" ", sentences)
+    return [join(" ", sentences)]
 
 
-def _name_differing_papers(verified: Verified) -> list[str]:
-    sentences = []
-    papers = [check for check in verified.papers if check.differs]
-    if names := ", ".join(check.paper.name for check in papers if check.has_other_figures):
-        heading = both(
-            "NHƯNG có văn bản ghi SỐ LIỆU KHÁC SỔ",
-            "BUT the figures of these papers DIFFER from the log",
-        )
-        sentences.append(concat(heading, f": {names}."))
-    if names := ", ".join(check.paper.name for check in papers if not check.has_other_figures):
-        heading = both(
-            "Văn bản có câu chữ khác bản lập lại, do bị sửa hoặc do mẫu của phiên bản khác",
-            "These papers have other words than the rebuilt ones, by an edit or another release's layout",
-        )
-        sentences.append(concat(heading, f": {names}."))
-    return sentences
+def name_differing_papers(verified: Verified) -> list[str]:
+    """Return the sentence that names the papers that differ from the log's, if any do."""
+    names = ", ".join(check.paper.name for check in verified.papers if check.differs)
+    if not names:
+        return []
+    return [concat(both("CÓ VĂN BẢN KHÁC SỔ", "These papers DIFFER from the log"), f": {names}.")]
 
 
 def list_unproven(verified: Verified) -> list[str]:
@@ -124,7 +143,9 @@ def list_unproven(verified: Verified) -> list[str]:
         unproven.insert(0, _OTHERS_DROPPED)
     if verified.counts.get("said"):
         unproven.append(_MALFORMED)
-    if not all(check.is_text_confirmed for check in verified.papers):
+    if any(check.blanks for check in verified.papers):
+        unproven.append(_BLANKS)
+    if any(check.rebuilt is None for check in verified.papers):
         unproven.append(_PAPER_TEXT)
     return [*unproven, _TRUTH]
 
@@ -179,7 +200,7 @@ def distinct_changes(verified: Verified) -> list[Change]:
 
 def offer_rebuilt_paper(check: PaperCheck, source: str, options: list[str]) -> list[str]:
     """Return the command that rebuilds a paper whose text was not confirmed, given the archive and its *options*."""
-    if check.is_text_confirmed or check.state != "continued" or check.paper.checkpoint is None:
+    if not check.needs_text_caveat or check.paper.checkpoint is None:
         return []
     which = ["YEAR"]
     if check.rebuilt is not None:

@@ -236,7 +236,7 @@ def _inspect(task: Task, findings: Findings) -> tuple[tuple[Year, ...] | None, d
                 entered = (record.position for record in findings.on_behalf)
                 records = inspection.describe({1, archive.size, *entered})
     for check in findings.papers:
-        if check.state == "continued" and not check.is_text_confirmed:
+        if check.needs_text_caveat:
             findings.add_caveat(check.text_caveat())
     return years, records
 

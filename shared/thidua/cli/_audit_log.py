@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from thidua._language import Language, both, concat, in_language, message_of
 from thidua.audit._installed import task_with_installed_rules
-from thidua.audit._paper_files import is_paper_file, parse_codes, read_papers
+from thidua.audit._paper_files import is_paper_file, parse_codes, read_evidence_file, read_papers
 from thidua.audit._printable_report import REBUILT_FOLDER, Scope, render_report
 from thidua.audit._review import PublisherEvidence
 from thidua.audit._verdict import format_answer
@@ -46,7 +46,7 @@ _POLICY_FILE: Final = "policy.txt"
 @dataclass(frozen=True, slots=True)
 class AuditReport:
     """
-    The result of :func:`audit_log`, which is true only if the log passed.
+    The result of :func:`audit_log`, which is true only if the log passed and no paper differs from it.
 
     ``path`` is the printable report. ``verified`` has each check, warning and paper; it is ``None`` if the log
     failed while it was being copied.
@@ -114,7 +114,7 @@ def _optional_path(path: str | Path | None) -> Path | None:
 
 
 def _exit_code(verified: Verified) -> int:
-    if verified.holds:
+    if verified.holds and not any(check.differs for check in verified.papers):
         return 0
     return EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED
 
@@ -146,13 +146,13 @@ def _read_evidence(given: str | Path | Iterable[str | Path], into: Path) -> Publ
             )
             raise _GivenFileUnreadableError(str(item), fault)
         elif path.is_dir():
-            files = _files_of_evidence(path, into)
-            others = [file for file in files if not is_paper_file(file)]
-            found += others
-            if others != files:
-                papers += read_papers([path])
+            for file in _files_of_evidence(path, into):
+                if is_paper_file(file):
+                    papers += read_evidence_file(file, file.relative_to(path).as_posix())
+                else:
+                    found.append(file)
         elif is_paper_file(path):
-            papers += read_papers([path])
+            papers += read_evidence_file(path, path.name)
         else:
             named.append(path)
     return PublisherEvidence(read_receipt_files(named, found=found), papers=papers)

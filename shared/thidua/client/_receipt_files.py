@@ -8,6 +8,7 @@ an arrival receipt, a receipt for a log entry (:mod:`thidua.client.receipts`) or
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Annotated, Final, NamedTuple, TypeVar
 
@@ -34,6 +35,10 @@ ARRIVAL_TYP: Final = "thidua-arrival+jws"
 COUNTERSIGNATURE_TYP: Final = "thidua-countersignature+jws"
 MAX_HASHES: Final = 100
 """The number of events that one arrival receipt covers at most."""
+_SYSTEM_FILE: Final = re.compile(
+    r"thumbs\.db|desktop\.ini|\.ds_store|\.directory|\._.*|~\$.*|~.*\.tmp|\.~lock\..*#",
+    re.IGNORECASE,
+)
 _MAX_FOUND_FILE_BYTES: Final = 64 << 20
 
 
@@ -141,8 +146,9 @@ def read_receipt_files(paths: Iterable[Path], *, found: Iterable[Path] = ()) -> 
 
 
 def files_in(folder: Path) -> list[Path]:
-    """Return everything but folders in *folder* and below it, in order."""
-    return sorted(path for path in folder.rglob("*") if path.is_symlink() or not path.is_dir())
+    """Return everything but folders, system files and lock files in *folder* and below it, in order."""
+    found = (path for path in folder.rglob("*") if path.is_symlink() or not path.is_dir())
+    return sorted(path for path in found if not _SYSTEM_FILE.fullmatch(path.name))
 
 
 def _read_folder(folder: Path, unused: dict[Path, str]) -> list[bytes]:

@@ -9,7 +9,13 @@ from tests.shared.browser.actions import follow
 
 def open_form(page: Page, title: str) -> None:
     """Open the form behind the task with this title, whose own link leads to a tab."""
-    follow(page.locator(".tasks li", has_text=title).locator("a.more").first)
+    link = page.locator(".tasks li", has_text=title).locator("a.more").first
+    link.wait_for(state="attached")
+    # Before its season, a task is in a fold.
+    for fold in link.locator("xpath=ancestor::details").all():
+        if fold.get_attribute("open") is None:
+            fold.locator("summary").first.click()
+    follow(link)
 
 
 def click_on(page: Page, words: str) -> None:

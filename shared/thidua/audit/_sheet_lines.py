@@ -1,0 +1,232 @@
+"""The lines of a workbook, with each cell as it is displayed. Whatever could hide a cell becomes a line of its own."""
+
+from __future__ import annotations
+
+import re
+from decimal import ROUND_HALF_UP, Decimal
+from typing import TYPE_CHECKING, Final, NamedTuple
+from xml.etree.ElementTree import Element
+
+from thidua.audit._office_package import MIN_POINTS, is_on, is_pale, make_lines, number_of
+from thidua.excel.container import MAX_FILE
+from thidua.excel.faults import SheetCode, WorkbookError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from thidua.audit._office_package import Line, Package
+
+_BUILT_IN_FORMATS: Final = {
+    "0": "General",
+    "1": "0",
+    "2": "0.00",
+    "3": "#,##0",
+    "4": "#,##0.00",
+    "49": "@",
+}
+_PLAIN_FORMAT: Final = re.compile(r"(#,##)?0(?:\.(0{1,10}))?")
+_PLAIN_NUMBER: Final = re.compile(r"-?[0-9]{1,15}(?:\.[0-9]{1,30})?(?:E-[0-9]{1,2})?")
+_VIETNAMESE_SEPARATORS: Final = str.maketrans(",.", ".,")
+_MARGIN_STYLE: Final = re.compile(r'&"[^"]*"|&K[0-9A-Fa-f]{6}|&[0-9]+|&[LCR]')
+_ADDRESS: Final = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")
+_WHITE: Final = (("theme", "0"), ("indexed", "1"), ("indexed", "9"))
+_OTHER_CONTENT: Final = (
+    "conditionalFormatting",
+    "legacyDrawing",
+    "legacyDrawingHF",
+    "picture",
+    "oleObjects",
+    "controls",
+)
+_MAX_COLUMNS: Final = 64
+_MAX_QR_CELLS: Final = 8
+"""The rows and columns, added together, that the QR code below a sheet can span."""
+
+
+class _Style(NamedTuple):
+    number_format: str = "General"
+    hides: bool = False
+
+
+def read_sheet_lines(package: Package, path: str) -> list[Line]:
+    """Return the lines of the workbook in the part *path*, sheet by sheet."""
+    book = package.tree(path)
+    reader = _Reader(package, path)
+    paths = package.related(path, "worksheet")
+    lines: list[Line] = []
+    for sheet in book.iter("sheet"):
+        part = paths.pop(sheet.get("id", ""), "")
+        if sheet.get("state", "visible") != "visible" or not part:
+            lines += make_lines("hidden", [sheet.get("name") or "?"])
+        lines += reader.read(part)
+    for area in book.findall("definedNames/*[@name='_xlnm.Print_Area']"):
+        lines += make_lines("object", [f"Print_Area {area.text}"])
+    return lines
+
+
+def _font_hides(font: Element) -> bool:
+    colours = font.findall("color")
+    return (
+        any(is_pale(colour.get("rgb", "")) for colour in colours)
+        or any(colour.get(name) == value for colour in colours for name, value in _WHITE)
+        or any(is_on(one.get("val", "true")) for one in font.findall("strike"))
+        or any(number_of(one.get("val"), 0) < MIN_POINTS for one in font.findall("sz"))
+    )
+
+
+def _fill_hides(fill: Element) -> bool:
+    colours = fill.findall("patternFill[@patternType='solid']/fgColor")
+    return any(not is_pale(one.get("rgb", "")) and one.get("theme") != "0" for one in colours)
+
+
+def _read_styles(root: Element) -> dict[str, _Style]:
+    formats = _BUILT_IN_FORMATS | {
+        one.get("numFmtId", ""): one.get("formatCode", "") for one in root.findall("numFmts/*")
+    }
+    fonts = {at for at, font in enumerate(root.findall("fonts/*")) if _font_hides(font)}
+    fills = {at for at, fill in enumerate(root.findall("fills/*")) if _fill_hides(fill)}
+    styles = {}
+    for at, style in enumerate(root.findall("cellXfs/*")):
+        number = style.get("numFmtId", "0")
+        hides = (
+            number_of(style.get("fontId"), 0) in fonts or number_of(style.get("fillId"), 0) in fills
+        )
+        styles[str(at)] = _Style(formats.get(number, f"#{number}"), hides)
+    return styles
+
+
+def _read_string(item: Element) -> tuple[str, bool]:
+    """Return a cell's string, and whether a part of it is hidden."""
+    text = "".join(one.text or "" for one in (*item.findall("t"), *item.findall("r/t")))
+    return text, any(map(_font_hides, item.iter("rPr")))
+
+
+def _displayed(text: str, number_format: str, *, is_number: bool) -> str:
+    """Return a value as its format shows it. A format that the product never writes is quoted, and so differs."""
+    plain = _PLAIN_FORMAT.fullmatch(number_format)
+    if not plain and number_format not in {"General", "@"}:
+        return f"{text} [{number_format}]"
+    if not is_number or not _PLAIN_NUMBER.fullmatch(text):
+        return text
+    if plain:
+        rounded = Decimal(text).quantize(Decimal(f"0.{plain[2] or ''}"), ROUND_HALF_UP)
+        text = f"{rounded:f}"
+        if plain[1]:
+            text = f"{rounded:,f}"
+    return text.translate(_VIETNAMESE_SEPARATORS)
+
+
+def _position(address: str) -> tuple[int, int]:
+    """Return the row and the column of a cell's address, counted from 1."""
+    found = _ADDRESS.fullmatch(address)
+    if found is None:
+        raise WorkbookError(SheetCode.FILE_DAMAGED, "A1", address[:20])
+    column = 0
+    for letter in found[1]:
+        column = column * 26 + ord(letter) - ord("A") + 1
+    return int(found[2]), min(column, _MAX_COLUMNS)
+
+
+class _Layout:
+    """The rows, columns and merged cells of a sheet that do not show their content."""
+
+    def __init__(self, sheet: Element) -> None:
+        self._rows = {
+            number_of(row.get("r"), 0)
+            for row in sheet.iter("row")
+            if is_on(row.get("hidden")) or number_of(row.get("ht"), MIN_POINTS) < MIN_POINTS
+        }
+        self._columns: set[int] = set()
+        for column in sheet.iter("col"):
+            if is_on(column.get("hidden")) or number_of(column.get("width"), 1) < 1:
+                first = number_of(column.get("min"), 1)
+                last = number_of(column.get("max"), _MAX_COLUMNS)
+                self._columns.update(at for at in range(_MAX_COLUMNS + 1) if first <= at <= last)
+        self._merged: dict[int, set[int]] = {}
+        self.tall_ranges: list[str] = []
+        """The merged ranges of several rows, of which the product makes none."""
+        for merged in sheet.iter("mergeCell"):
+            start, _, end = merged.get("ref", "").partition(":")
+            top, left = _position(start)
+            bottom, right = _position(end or start)
+            self._merged.setdefault(top, set()).update(range(left + 1, right + 1))
+            if bottom != top:
+                self.tall_ranges.append(f"mergeCell {start}:{end}")
+
+    def hides(self, row: int, column: int) -> bool:
+        return row in self._rows or column in self._columns or column in self._merged.get(row, ())
+
+
+class _Reader:
+    def __init__(self, package: Package, book: str) -> None:
+        self._package = package
+        self._styles = _read_styles(package.tree(package.first_related(book, "styles")))
+        strings = package.tree(package.first_related(book, "sharedStrings")).findall("si")
+        self._strings = {str(at): _read_string(item) for at, item in enumerate(strings)}
+        # Cells can repeat one long shared string, so the text may be far longer than the file.
+        self._length_left = MAX_FILE // 10
+
+    def read(self, path: str) -> Iterator[Line]:
+        sheet = self._package.tree(path)
+        layout = _Layout(sheet)
+        rows: dict[int, list[str]] = {}
+        hidden: dict[int, list[str]] = {}
+        for cell in sheet.iter("c"):
+            text, hides = self._cell(cell)
+            if not text:
+                continue
+            row, column = _position(cell.get("r", ""))
+            if hides or layout.hides(row, column):
+                hidden.setdefault(row, []).append(text)
+            else:
+                rows.setdefault(row, [""] * _MAX_COLUMNS)[column - 1] += text
+        for row in sorted(rows.keys() | hidden.keys()):
+            yield from _row_lines(rows.get(row, []))
+            yield from make_lines("hidden", hidden.get(row, []))
+        for margin in sheet.findall("headerFooter/*"):
+            yield from make_lines("footer", [_MARGIN_STYLE.sub("", margin.text or "")])
+        others = [name for name in _OTHER_CONTENT if next(sheet.iter(name), None) is not None]
+        for name in (*others, *layout.tall_ranges, *self._drawings(path, max(rows, default=0))):
+            yield from make_lines("object", [name])
+
+    def _cell(self, cell: Element) -> tuple[str, bool]:
+        style = self._styles.get(str(int(number_of(cell.get("s"), 0))), _Style())
+        kind = cell.get("t", "n")
+        text = cell.findtext("v", "")
+        hides = False
+        if kind == "s":
+            text, hides = self._strings.get(text, ("?", False))
+        elif kind == "inlineStr":
+            text, hides = _read_string(next(cell.iter("is"), Element("is")))
+        if text:
+            text = _displayed(text, style.number_format, is_number=kind == "n")
+        if (formula := cell.findtext("f")) is not None:
+            # The saved result need not be what the formula gives when the file is opened.
+            text = f"={formula}"
+        self._length_left -= len(text)
+        if self._length_left < 0:
+            raise WorkbookError(SheetCode.FILE_TOO_LARGE, str(MAX_FILE // 10), "")
+        return text, hides or style.hides
+
+    def _drawings(self, sheet: str, last_row: int) -> Iterator[str]:
+        """Name each picture and text box. A small picture beside the sheet's last two lines is where the QR code stands."""
+        for anchor in self._package.tree(self._package.first_related(sheet, "drawing")):
+            top, left, bottom, right = (
+                number_of(anchor.findtext(f"{corner}/{axis}"), MAX_FILE)
+                for corner in ("from", "to")
+                for axis in ("row", "col")
+            )
+            is_small = bottom - top + right - left <= _MAX_QR_CELLS
+            if anchor.find("pic") is not None and is_small and last_row - 2 <= top <= last_row:
+                yield "QR"
+            else:
+                yield " ".join(["drawing", *(one.text or "" for one in anchor.iter("t"))])
+
+
+def _row_lines(cells: list[str]) -> Iterator[Line]:
+    """Yield a row, or its paragraphs if only its first cell has text."""
+    if any(cells[1:]):
+        yield from make_lines("row", cells)
+        return
+    for text in "".join(cells).split("\n"):
+        yield from make_lines("body", [text])
