@@ -118,9 +118,11 @@ def cycle_stages(
             past.append("gap")
         else:
             past.append("done" if is_reached or any(cell.position for cell in cells) else "skipped")
+    # The cluster is between two stages until the next one's season.
+    waiting = {code for code, stage in stages.items() if any(step in early for step in stage.steps)}
     return [
         Stage(code, past[index])
         if closed or index < current
-        else Stage(code, "now" if index == current else "ahead")
+        else Stage(code, "now" if index == current and code not in waiting else "ahead")
         for index, code in enumerate(stages)
     ]

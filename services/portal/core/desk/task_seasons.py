@@ -6,6 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.reporting.seasons import read_seasons
+from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import scoring as s
@@ -33,7 +34,9 @@ class EarlyNotice(NamedTuple):
 
     cycle: str
     first_day: date
-    unfinished: str | None
+    unfinished: str | None = None
+    is_ranked: bool = False
+    """Whether that year's scoring is closed, so that it takes no report or score."""
 
 
 def first_day_of(task: Task, seasons: Seasons) -> date:
@@ -78,5 +81,6 @@ def _notice(request: DeskRequest, cycle: str, first_day: date) -> EarlyNotice | 
         return None
     before = request.ledger.frame(request.ledger.frame(cycle).before)
     if before.opened and not before.closed:
-        return EarlyNotice(cycle, first_day, before.subject)
-    return EarlyNotice(cycle, first_day, None)
+        is_ranked = units.is_scoring_closed(request.ledger.units, before.subject)
+        return EarlyNotice(cycle, first_day, before.subject, is_ranked)
+    return EarlyNotice(cycle, first_day)

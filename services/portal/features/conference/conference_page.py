@@ -215,6 +215,7 @@ class _ConferencePage(DeskPages):
             of_year=of_year,
             at=view,
             for_all=hall.render_once,
+            annulled=hall.annulled,
             latest_result=lambda: latest_result_position(request.read, cycle=cycle),
             join=join,
             site_address=site,

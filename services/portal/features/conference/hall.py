@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from services.ballots import queries as ballots
 from services.portal.features.conference.authority_shares import keepers_of_ballot
 from services.portal.features.conference.conference import conference_view, shorten_names
-from services.portal.features.conference.headline import read_announcement
+from services.portal.features.conference.headline import awaited_repeats, read_announcement
 from thidua.clock import local_day
 
 if TYPE_CHECKING:
@@ -38,6 +38,7 @@ class Hall:
             secret.draft.ballot: keepers_of_ballot(request, cycle, secret.draft)
             for secret in self.state.secret_ballots
         }
+        self.annulled = awaited_repeats(request.read, cycle)
         self._parts: dict[str, Markup] = {}
 
     def render_once(self, name: str, caller: Callable[[], Markup]) -> Markup:

@@ -260,7 +260,7 @@ def _add_progress_to_rows(
     results = []
     for row, board in zip(rows, found, strict=True):
         stages = read_stages(request.read, board, unused_steps(request.read, board))
-        current = next((stage.code for stage in stages if stage.state == "now"), None)
+        current = next((stage.code for stage in stages if stage.state in {"now", "ahead"}), None)
         results.append(ClusterProgress(row, board, current, _awaited_extensions(request, board)))
     return results
 

@@ -208,6 +208,12 @@ class CycleView:
         )
 
     @property
+    def is_only_acting(self) -> bool:
+        """Whether the user holds no seat of this year, as last year's chair does until the election."""
+        seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
+        return all(seat.officer.unit != self.request.code for seat in seats if seat.is_held)
+
+    @property
     def is_organiser(self) -> bool:
         """Whether the user follows the progress of all members."""
         return self.is_authority or self.is_officer or self.may_record_for_others

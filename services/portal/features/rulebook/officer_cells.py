@@ -10,7 +10,6 @@ from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.set_up import RECORDER_KEY, seat_key
 from thidua.contracts import ballots as b
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
-from thidua.deciding.registry import more_deputies
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -87,19 +86,26 @@ def _is_voted_again(year: YearEditor, office: str) -> bool:
     return is_refused and not is_held and ledger.officers(year.cycle, year.today).chair is not None
 
 
-def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator[_Seat]:
-    t, frame, before = year.t, year.frame, year.ledger.frame(year.frame.before)
-    held = {
-        office: officer.unit
-        for office, officer in (("chair", frame.chair), ("deputy", frame.deputy))
-        if officer and officer.status != "refused"
+def _holders(year: YearEditor, cycle: str) -> dict[tuple[str, int], str]:
+    """Return a year's officers by office and order of appointment, so that each stays in the cell that named it."""
+    seats = [seat for seat in year.request.ledger.seats(cycle, year.today) if not seat.is_refused]
+    return {
+        (office, place): seat.officer.unit
+        for office in ("chair", "deputy")
+        for place, seat in enumerate(seat for seat in seats if seat.office == office)
     }
-    further = more_deputies(year.unedited.registry, frame, year.today, year.judge_version)
-    count = year.registry.organised(frame.cluster, frame.year).deputies
+
+
+def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator[_Seat]:
+    t = year.t
+    frame = year.frame
+    held = _holders(year, year.cycle)
+    former = _holders(year, frame.before)
+    counts = {"chair": 1, "deputy": year.registry.organised(frame.cluster, frame.year).deputies}
     seats = [
-        ("chair", held.get("chair"), before.chair),
-        ("deputy", held.get("deputy"), before.deputy),
-        *(("deputy", unit, None) for unit in (*further, *[None] * count)[: count - 1]),
+        (office, held.get((office, place)), former.get((office, place)))
+        for office, count in counts.items()
+        for place in range(count)
     ]
     names = {unit: year.formatter.name(unit) for unit in year.members}
     for index, (office, unit, earlier) in enumerate(seats):
@@ -117,8 +123,9 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
             )
         is_ahead = is_election_ahead(year.ledger, year.request.read, year.cycle, office)
         is_free = not (held or is_ahead or lock)
-        stays = suggests_former and is_free and earlier and earlier.unit in names
-        suggested = earlier.unit if earlier and stays else None
+        suggested = None
+        if suggests_former and is_free and earlier in names:
+            suggested = earlier
         imported = year.draft.get(SUGGESTION_PREFIX + key)
         if imported and basis.is_starting and not held and imported.typed in names:
             suggested = imported.typed

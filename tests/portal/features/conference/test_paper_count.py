@@ -52,7 +52,9 @@ async def test_an_annulled_count_is_marked_and_filed_in_no_dossier(authority, ch
     data = {"event": "ballot-opened", "item": {"ballot": "phieu-1"}, "reason": "Gõ nhầm"}
     authority.send([{"type": b.BallotEventWithdrawn.TYPE, "subject": CYCLE, "data": data}])
     assert "Cờ thi đua của Bộ Đang chờ: AA" in await part(chair, "stage", "?chieu=1")
+    assert "Gõ nhầm" in await part(chair, "stage", "?chieu=1")
     await take(chair, count(BB=1, CC=4))
+    assert "Gõ nhầm" not in await part(chair, "stage", "?chieu=1")
     await take(chair, item="Closing")
 
     assert "lần 2" in text_of((await get("van-ban")).text).rpartition("(đã hủy)")[0]

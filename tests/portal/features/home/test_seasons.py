@@ -175,4 +175,15 @@ async def test_in_january_a_dated_task_comes_first_and_an_early_form_points_to_l
         for address in addresses:
             [notice] = (await page(office, address)).xpath("//*[@id='early']")
             assert f"thuộc Cụm số 1, năm {NEW_YEAR}" in words(notice)
+            assert "không nhận thêm báo cáo" in words(notice)
             assert notice.xpath(".//a/@href") == [f"/ban-lam-viec/CC/nam/{CYCLE}"]
+
+
+async def test_two_deputies_stay_in_the_cells_that_named_them(office):
+    await office.sign(SET_UP | {"to-chuc/deputies": "2", "lanh-dao/2": "CC"})
+    tab = html.fromstring(await office.tab("quy-che"))
+    assert [tab.xpath(f"//*[@name='lanh-dao/{at}']")[0].value for at in range(3)] == [
+        "AA",
+        "BB",
+        "CC",
+    ]

@@ -11,6 +11,7 @@ from services.portal.features.conference.conference import OFFICES
 from services.portal.features.conference.steps import paper_slips, secret_ballot
 from services.portal.features.conference.steps.step import Step
 from services.portal.features.conference.vote_cells import question_title
+from services.reporting.projections.voting.ballots import ballots
 from thidua.contracts import ballots as b
 from thidua.contracts.secret_ballots import ElectionDrafted
 from thidua.words.codes import Word
@@ -224,12 +225,16 @@ def _round_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[str]:
             f"{t('Danh sách', 'Nominees')}: {screen.names(eligible_units(vote.candidates))}."
         )
     if item.ballots and item.ballots[-1].state == "voided":
-        notes.append(
-            t(
-                "Lần bỏ phiếu trước đã bị hủy, hoặc hết giờ khi chưa đủ số đơn vị.",
-                "The last ballot was voided, or its time ran out without a quorum.",
-            )
+        last = screen.request.read.first(
+            ballots, cycle=screen.year.cycle, ballot=item.ballots[-1].name
         )
+        if last is None or not last["annulled"]:
+            notes.append(
+                t(
+                    "Lần bỏ phiếu trước đã bị hủy, hoặc hết giờ khi chưa đủ số đơn vị.",
+                    "The last ballot was voided, or its time ran out without a quorum.",
+                )
+            )
     return notes
 
 
