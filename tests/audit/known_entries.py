@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+from thidua.audit import _result_order
 from thidua.deciding.judge_versions import NEWEST
 from thidua.words.events import EVENT_NAMES
 
@@ -16,9 +17,13 @@ def source() -> str:
         f"  {json.dumps([wire_type, name], ensure_ascii=False)},\n"
         for wire_type, name in sorted(EVENT_NAMES.items())
     )
+    lists = "".join(
+        f"export const {name} = {json.dumps(sorted(getattr(_result_order, name)), indent=2)};\n"
+        for name in ("RESULT_TYPES", "VOTE_TYPES", "RECORDED_AFTER_CLOSING")
+    )
     return (
-        "// Written by `make golden`: the newest judge version, and each event type with its Vietnamese name.\n\n"
-        f"export const NEWEST_JUDGE = {NEWEST};\nexport const EVENT_NAMES = new Map([\n{rows}]);\n"
+        "// Written by `make golden`: the newest judge version, each event type with its Vietnamese name, and the types of results and votes.\n\n"
+        f"export const NEWEST_JUDGE = {NEWEST};\nexport const EVENT_NAMES = new Map([\n{rows}]);\n{lists}"
     )
 
 

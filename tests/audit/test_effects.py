@@ -7,7 +7,7 @@ import pytest
 from tests.audit.administration import Office
 from tests.audit.attacks import before_vote, declare_restore
 from tests.audit.both_verifiers import both_verifiers
-from tests.audit.dishonest import HonestYear, at
+from tests.audit.dishonest import HonestYear, at, payload
 from tests.audit.resending import (
     PRESENT,
     before,
@@ -186,3 +186,51 @@ def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, codes, l
         vote(operator, *choice.split(":"), f"11-21 09:47:0{second}")
 
     assert codes(operator) == [code, code]
+
+
+def lost_paper_ballot(year):
+    """Return a log that has lost a raised quota and the whole ballot after it, and the lost events."""
+    operator = before(year, "11-21 09:00")
+    quota = {"title": "co-bo", "quota": 4, "basis": "CV 1"}
+    lost = [publish(operator, "BVHTTDL", "ballots.quota-set.v1", quota, "11-21 08:55")]
+    for sent in year.sent:
+        if at("11-21 09:00") <= sent.arrival < at("11-21 09:20"):
+            operator.record(sent.jws, sent.arrival)
+            lost.append(sent.jws)
+    restore_to_before(operator, lost[0], "11-21 09:30")
+    return operator, lost
+
+
+@pytest.mark.parametrize(("place", "code"), [(0, 0), (1, 9), (99, 9)])
+def test_a_resent_quota_must_still_precede_its_ballot(year, codes, place, code):
+    operator, (quota, *lost) = lost_paper_ballot(year)
+    lost.insert(place, quota)
+    for second, jws in enumerate(lost):
+        operator.record(jws, at(f"11-21 09:31:{second:02}"))
+
+    assert operator.entry(quota).is_recorded
+    assert recorded(operator, "outcome-decided")
+    assert codes(operator) == [code, code]
+
+
+@pytest.mark.parametrize("repeat", ["first", "last"])
+def test_a_whole_lost_ballot_passes_whatever_the_order_of_its_resent_votes(year, codes, repeat):
+    def set_rule(event):
+        for question in event["data"].get("voting", {}).get("questions", ()):
+            question["repeat"] = repeat
+
+    operator = before(year, "01-03 00:00")
+    play(operator, "01-03 00:00", "11-21 09:40", set_rule)
+    data = payload(year.last("ballot-opened", "LCH").jws)["data"]
+    opening = publish(operator, "LCH", "ballots.ballot-opened.v1", data, "11-21 09:40")
+    units = [*PRESENT, "CBG"]
+    votes = [vote(operator, unit, "yes", f"11-21 09:41:0{n}") for n, unit in enumerate(units)]
+    restore_to_before(operator, opening, "11-21 09:44")
+    for second, jws in enumerate([opening, *reversed(votes)]):
+        operator.record(jws, at(f"11-21 09:45:0{second}"))
+    operator.carry_on(at("11-21 10:00"))
+
+    reason = {"first": "all-voted", "last": "deadline"}[repeat]
+    assert recorded(operator, "ballot-closed")[-1]["reason"] == reason
+    assert recorded(operator, "chair-elected")
+    assert codes(operator) == [0, 0]

@@ -223,7 +223,7 @@ def test_a_date_across_a_change_of_the_salary_confirms_only_the_amount_of_that_d
 
 
 def test_a_typed_amount_is_shown_as_one(papers, monkeypatch):
-    monkeypatch.setitem(papers.subjects, "quyet-dinh", ("SYT/K1/2025", "khen-cum"))
+    monkeypatch.setitem(papers.subjects, "quyet-dinh", ("SYT/K2/2025", "khen-cum"))
     found = papers.compare(papers.file("quyet-dinh"))
     assert not found.differences
     assert [blank.text for blank in found.blanks if blank.is_amount] == ["1.500.000"]

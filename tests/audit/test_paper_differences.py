@@ -46,7 +46,7 @@ def compare(parts, write=to_word):
 
 
 def compare_edited(part, old, new):
-    write = {"word": to_word, "xl": to_workbook}[part.partition("/")[0]]
+    write = {False: to_word, True: to_workbook}[part.startswith("xl/")]
     parts = unpacked(write(build(Details({"noi": "Sa Pa"})), FOOTER))
     assert old.encode() in parts[part]
     return compare(parts | {part: parts[part].replace(old.encode(), new.encode(), 1)}, write)

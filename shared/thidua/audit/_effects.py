@@ -9,24 +9,22 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import dataclass, field
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from thidua.audit._caveats import short_type
+from thidua.audit._result_order import ResultOrder
 from thidua.audit._timing_review import changes_days_late
 from thidua.clock import from_ms, to_ms
-from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding._rule_versions import POINTS_COMPUTED_SINCE, REPORTS_OF_ONE_DAY_EQUAL_SINCE
 from thidua.deciding.log_index import judged_by
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Mapping, Sequence
 
     from thidua.contracts import Event
     from thidua.deciding.state import Folded
     from thidua.log.entry import Entry
-
-_CLOSINGS: Final = (b.RollCallClosed, b.BoxOpened, b.BallotClosed)
 
 
 class _Place(NamedTuple):
@@ -53,7 +51,6 @@ class _Watched:
 @dataclass(slots=True)
 class _Year:
     items: dict[tuple[str, ...], dict[str, _Place]] = field(default_factory=dict)
-    closings: dict[str, _Place] = field(default_factory=dict)
     tie_steps: dict[int, list[str]] = field(default_factory=dict)
     reports: list[tuple[u.ReportSubmittedV3, _Watched]] = field(default_factory=list)
 
@@ -66,14 +63,16 @@ class Effects:
     ) -> None:
         self._folds = folds
         self._received = received
+        self._order = ResultOrder(received)
         self._years: defaultdict[str, _Year] = defaultdict(_Year)
         self._watched: dict[str, _Watched] = {}
 
-    def observe(self, entry: Entry, event: Event, originals: Iterable[str]) -> None:
+    def observe(self, entry: Entry, event: Event, originals: Sequence[str]) -> None:
         """Note the next recorded event, which has the same content as the kept *originals*."""
         year = self._years[event.subject]
         place = _Place(entry.position, entry.rx_ms, event.hash, event.kid)
-        self._observe_results(year, entry, event, place)
+        self._order.observe(entry, event, may_be_reentry=bool(originals))
+        self._observe_results(year, entry, event)
         if event.source.startswith("/services/") and not self._received(event.hash):
             return
         item = year.items.setdefault(_item_of(event), {})
@@ -106,31 +105,16 @@ class Effects:
             for other in watched.preceding
             if is_reentered or other.kid != watched.event.kid
         )
-        for closing in self._closings_that_matter(watched.event):
-            counts = watched.entry.position < closing.position
-            counted = received_ms <= self._first_arrival(closing)
-            # The lost entries may have extended a ballot that was still open in the backup.
-            if counts != counted or (not counts and closing.position > kept):
-                return False
-        return not replaces_later_event
+        return not replaces_later_event and self._order.is_unchanged(
+            watched.entry, watched.event, received_ms, kept, is_reentered=is_reentered
+        )
 
     def _first_arrival(self, place: _Place) -> int:
         return min([place.rx_ms, *self._received(place.hash)])
 
-    def _closings_that_matter(self, event: Event) -> list[_Place]:
-        """Return the ends of voting after which *event* is still recorded, but no longer counts."""
-        closings = self._years[event.subject].closings
-        if isinstance(event.data, b.WrittenOpinionReceived) and event.data.ballot in closings:
-            return [closings[event.data.ballot]]
-        if short_type(event.data.TYPE) == "attendance-recorded":
-            return list(closings.values())
-        return []
-
-    def _observe_results(self, year: _Year, entry: Entry, event: Event, place: _Place) -> None:
+    def _observe_results(self, year: _Year, entry: Entry, event: Event) -> None:
         data = event.data
-        if isinstance(data, _CLOSINGS):
-            year.closings.setdefault(data.ballot, place)
-        elif isinstance(data, u.RulebookAdoptedV5):
+        if isinstance(data, u.RulebookAdoptedV5):
             year.tie_steps[data.version] = [rule.by for rule in data.ties]
         elif isinstance(data, u.RankingConsolidatedV3):
             tied = _tied_until_report_date(data, year.tie_steps.get(data.rulebook, []))

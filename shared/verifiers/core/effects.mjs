@@ -3,9 +3,9 @@
 
 import { localDay } from "./caveats.mjs";
 import { DAY } from "./log.mjs";
+import { ResultOrder } from "./result_order.mjs";
 
 const DEADLINE_OF = { "participation-registered": "registration", "pledge-sent": "pledge_sent", "cluster-report-submitted": "cluster_report", "dossier-submitted": "dossier" };
-const CLOSINGS = ["roll-call-closed", "box-opened", "ballot-closed"];
 const shortType = (type) => String(type).split(".")[2] ?? type;
 
 // Return a name that is shared by the events of a year that can replace or withdraw each other.
@@ -35,13 +35,15 @@ export class Effects {
   // `timesOf` gives the times at which the door signed for an event or its original.
   constructor(timesOf) {
     this.timesOf = timesOf;
+    this.order = new ResultOrder(timesOf);
   }
 
   // Note the next recorded event, which has the same content as the kept `originals`.
   observe({ position, rxMs, hash, kid, by, event }, originals) {
-    if (!this.years.has(event.subject)) this.years.set(event.subject, { items: new Map(), closings: new Map(), tieSteps: new Map(), rankings: [] });
+    if (!this.years.has(event.subject)) this.years.set(event.subject, { items: new Map(), tieSteps: new Map(), rankings: [] });
     const year = this.years.get(event.subject);
     const place = { position, rxMs, hash, kid };
+    this.order.observe({ ...place, by, event }, originals.length > 0);
     this.observeResults(year, event, place);
     if (event.source.startsWith("/services/") && !this.timesOf(hash).length) return;
     const name = itemOf(event);
@@ -54,7 +56,6 @@ export class Effects {
   observeResults(year, { type, subject, data }, place) {
     const kind = shortType(type);
     if (kind === "regulation-issued") this.regulations.push({ authority: subject, ...data });
-    if (CLOSINGS.includes(kind) && !year.closings.has(data.ballot)) year.closings.set(data.ballot, place);
     if (kind === "rulebook-adopted") year.tieSteps.set(data.version, (data.ties ?? []).map(({ by }) => by));
     if (kind === "ranking-consolidated") year.rankings.push({ ...place, tied: tiedUntilReportDate(data.rows, year.tieSteps.get(data.rulebook) ?? []) });
     if (kind === "cycle-closed") year.items.clear();
@@ -63,16 +64,11 @@ export class Effects {
   // Return whether the recorded event with this hash had the same effect at `receivedMs`, before a restore to entry `kept`.
   isSame(hash, receivedMs, kept, { isReentered = false } = {}) {
     const watched = this.watched.get(hash);
-    const { position, rxMs, kid, by, event, preceding } = watched;
+    const { rxMs, kid, by, event, preceding } = watched;
     const firstMs = (place) => Math.min(place.rxMs, ...this.timesOf(place.hash));
     // A key's chain keeps its resent events in order, but not what is entered again.
     if (preceding.some((other) => (isReentered || other.kid !== kid) && firstMs(other) > receivedMs)) return false;
-    for (const closing of this.closingsThatMatter(watched)) {
-      const counts = position < closing.position;
-      const counted = receivedMs <= firstMs(closing);
-      // The lost entries may have extended a ballot that was still open in the backup.
-      if (counts !== counted || (!counts && closing.position > kept)) return false;
-    }
+    if (!this.order.isUnchanged(watched, receivedMs, kept, isReentered)) return false;
     const isReport = shortType(event.type) === "report-submitted";
     // A unit's own correction keeps the report's date.
     if (event.stated || rxMs === receivedMs || (isReport && event.correction && !event.onbehalfof)) return true;
@@ -80,12 +76,6 @@ export class Effects {
     // Judge version 1 ordered the reports of one day by their times.
     if (isReport && this.couldDecideTie(watched)) return isSameDay && by !== "units/1";
     return isSameDay || this.lastDays(event).every((last) => localDay(Math.max(rxMs, receivedMs)) <= last);
-  }
-
-  // Return the ends of voting after which the event is still recorded, but no longer counts.
-  closingsThatMatter({ event: { type, data }, year: { closings } }) {
-    if (shortType(type) === "written-opinion-received" && closings.has(data.ballot)) return [closings.get(data.ballot)];
-    return shortType(type) === "attendance-recorded" ? [...closings.values()] : [];
   }
 
   couldDecideTie({ position, event: { data }, year: { rankings, tieSteps } }) {

@@ -1,4 +1,4 @@
-// Written by `make golden`: the newest judge version, and each event type with its Vietnamese name.
+// Written by `make golden`: the newest judge version, each event type with its Vietnamese name, and the types of results and votes.
 
 export const NEWEST_JUDGE = 9;
 export const EVENT_NAMES = new Map([
@@ -223,3 +223,31 @@ export const EVENT_NAMES = new Map([
   ["thidua.units.unit-split.v1", "chia, tách đơn vị"],
   ["thidua.units.unit-suspended.v1", "tạm dừng xét"],
 ]);
+export const RESULT_TYPES = [
+  "award-decided",
+  "award-downgraded",
+  "award-refused",
+  "award-revoked",
+  "ballot-closed",
+  "ballot-opened",
+  "ballot-voided",
+  "box-opened",
+  "commendation-decided",
+  "commendation-refused",
+  "commendation-revoked",
+  "election-opened",
+  "ranking-consolidated",
+  "roll-call-closed",
+  "tie-decided",
+  "title-agreed"
+];
+export const VOTE_TYPES = [
+  "hands-recorded",
+  "secret-vote-cast",
+  "vote-cast",
+  "written-opinion-received"
+];
+export const RECORDED_AFTER_CLOSING = [
+  "attendance-recorded",
+  "written-opinion-received"
+];
