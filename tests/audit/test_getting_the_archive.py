@@ -154,3 +154,10 @@ def test_initialisation_writes_the_policy_and_an_older_log_gets_it_on_request(
     printed = CliRunner().invoke(log_commands.app, ["policy", "--home", str(tmp_path)])
     assert key_fingerprint(policy) in printed.stdout
     assert read_policy(path.read_text()) == policy
+
+
+def test_an_archive_in_a_relative_folder_is_served(tmp_path, monkeypatch):
+    (tmp_path / CHECKPOINT).write_text("note")
+    monkeypatch.chdir(tmp_path.parent)
+    with site(Path(tmp_path.name)) as url:
+        assert httpx.get(f"{url}/archive/checkpoint").text == "note"

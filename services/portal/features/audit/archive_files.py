@@ -50,7 +50,8 @@ class ArchiveFiles(StaticFiles):
     def file_response(self, full_path: Any, *args: Any, **kwargs: Any) -> Response:
         """Return the file with its content type and cache headers."""
         response = super().file_response(full_path, *args, **kwargs)
-        return _with_headers(response, Path(full_path).relative_to(self.directory or "").as_posix())
+        public = Path(self.directory or "").resolve()
+        return _with_headers(response, Path(full_path).relative_to(public).as_posix())
 
     def _generate(self, path: str, scope: Scope) -> Response:
         public = Path(self.directory or "")
