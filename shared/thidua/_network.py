@@ -17,6 +17,11 @@ _Transport = TypeVar("_Transport", httpx.HTTPTransport, httpx.AsyncHTTPTransport
 # OpenSSL's X509_V_ERR codes, for which the ssl module has no names.
 _OUTSIDE_VALIDITY: Final = (9, 10)
 _OTHER_HOST: Final = (62, 64)
+_MALFORMED_CHAIN: Final = (32, *range(78, 95))
+"""OpenSSL's codes for missing or wrong extensions. Python refuses most of them only from 3.13 on."""
+_CA_EXTENSIONS: Final = (
+    "-addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,cRLSign"
+)
 
 
 def is_local(url: str | httpx.URL) -> bool:
@@ -90,6 +95,15 @@ def _certificate_message(error: ssl.SSLCertVerificationError) -> str:
         remedy = both(
             "Hãy dùng đúng địa chỉ ghi trong chứng thư, hoặc báo người vận hành.",
             "Use the address that the certificate names, or tell the site's operator.",
+        )
+    elif error.verify_code in _MALFORMED_CHAIN:
+        remedy = both(
+            "Chứng thư thiếu hoặc sai phần mở rộng, nên người vận hành cần cấp lại. "
+            f"Với CA, giữ nguyên khóa và tên, thêm vào lệnh openssl req -x509: {_CA_EXTENSIONS}. "
+            "Chứng thư của máy chủ cần subjectAltName và authorityKeyIdentifier.",
+            "A certificate has a missing or wrong extension, so the operator must issue it again. "
+            f"For the CA, keep its key and name, and add to openssl req -x509: {_CA_EXTENSIONS}. "
+            "The site's certificate needs subjectAltName and authorityKeyIdentifier.",
         )
     else:
         remedy = both(

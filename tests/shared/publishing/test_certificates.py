@@ -1,16 +1,20 @@
 """A site whose certificate comes from an office's own authority."""
 
 import json
+import re
 import ssl
+import subprocess
 import threading
 import tomllib
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
+import httpx
 import pytest
 from cryptography import x509
 
 from tests.shared.publishing.pretend import KEY, ORIGIN
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
+from thidua._network import CertificateError, Transport
 from thidua.client._invitation import Link
 
 pytestmark = pytest.mark.real_clock
@@ -110,3 +114,18 @@ def test_joining_records_the_ca_file_for_later_commands(desk, url, monkeypatch):
     assert done.code == 0, done
     assert tomllib.loads(settings.read_text())["ca_file"] == "ca.pem"
     assert desk.run("key", "join", link).code == 0
+
+
+@pytest.mark.slow
+def test_a_ca_without_key_usage_is_refused_and_works_once_issued_as_advised(url):
+    def visit(*options):
+        command = ["openssl", "req", "-x509", "-key", "site.pem", "-out", "own.pem"]
+        subprocess.run([*command, "-subj", "/C=VN/CN=Example CA", *options], check=True)
+        tls = ssl.create_default_context(cafile="own.pem")
+        tls.verify_flags |= ssl.VERIFY_X509_STRICT  # The default from Python 3.13 on
+        with httpx.Client(transport=Transport(tls)) as http:
+            return http.get(url).status_code
+
+    with pytest.raises(CertificateError, match=r"key usage.*issue it again") as raised:
+        visit()
+    assert visit(*re.search(r"-addext [^.]+", str(raised.value))[0].split()) == 403
