@@ -8,16 +8,20 @@ from typing import TYPE_CHECKING, Any, Final
 
 from faststream.redis import RedisBroker, StreamSub
 from pydantic import ValidationError
-from redis.exceptions import ReadOnlyError, RedisError
+from redis import exceptions
 
 from thidua.client.feed import FeedEvent
 from thidua.client.publisher_client import pauses
 from thidua.log import Names
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Iterator
 
+_CONSUMER: Final = "main"
+_MOST_PENDING: Final = 1000
 _READ_SECONDS: Final = 1.0
+_IDLE_READS: Final = 60
+"""The number of empty reads after which the feed is asked, because the newest event can be missing from the stream."""
 _LONGEST_PAUSE: Final = 4.0
 """The feed is asked after each pause, so this is also the longest delay of an event while the stream is unreadable."""
 _log: Final = logging.getLogger("thidua.subscriber")
@@ -25,56 +29,75 @@ _log: Final = logging.getLogger("thidua.subscriber")
 
 class EventStream:
     """
-    A reader that passes each event of a stream to *receive*, and ``None`` whenever it may have missed some.
+    A reader of a stream that leaves each message pending until it is handled, so that the operator sees a stuck handler.
 
     It asks FastStream for each message, because FastStream's own loop repeats a refused read without a pause.
     """
 
-    def __init__(
-        self, broker: RedisBroker, name: str, receive: Callable[[FeedEvent[Any] | None], None]
-    ) -> None:
-        stream = StreamSub(Names().events(name), group=name, consumer="main")
+    def __init__(self, broker: RedisBroker, name: str, group_lost: Exception) -> None:
+        self._broker = broker
+        self._group = name
+        self._key = Names().events(name)
+        stream = StreamSub(self._key, group=name, consumer=_CONSUMER)
         self._subscriber = broker.subscriber(stream=stream, persistent=False)
-        self._receive = receive
+        self._group_lost = group_lost
         self._has_group = False
+        self._back_off: Iterator[float] | None = None
 
     async def start(self) -> None:
-        """Create the consumer group if Redis takes writes. Any other refusal, such as a wrong name, is raised."""
+        """Create the consumer group if Redis takes writes. A refusal, such as of a wrong name or password, is raised."""
         try:
             await self._join_group()
-        except ReadOnlyError:
-            _log.info("Redis is a replica")
+        except exceptions.AuthenticationError:
+            raise
+        except (
+            exceptions.ReadOnlyError,
+            exceptions.ConnectionError,
+            exceptions.TimeoutError,
+        ) as error:
+            _log.info("Starting without the stream: %s", error)
 
-    async def read_until_group_is_lost(self) -> None:
-        """Read the stream, and return only if Redis no longer has the consumer group."""
-        back_off = None
-        while True:
-            try:
-                await self._read()
-            except (RedisError, OSError) as error:
-                if "NOGROUP" in str(error):
-                    return
-                if back_off is None:
-                    _log.warning("Reading the feed until the stream is readable again: %s", error)
-                    back_off = pauses(lambda: 0.0, _LONGEST_PAUSE)
-                await asyncio.sleep(next(back_off))
-                self._receive(None)
-            else:
-                back_off = None
+    async def next_event(self) -> FeedEvent[Any] | None:
+        """
+        Acknowledge the earlier events as handled. Return the next one, or ``None`` if the feed should be asked.
+
+        Raise *group_lost* if Redis no longer has the consumer group.
+        """
+        try:
+            return await self._read()
+        except (exceptions.RedisError, OSError) as error:
+            if "NOGROUP" in str(error):
+                raise self._group_lost from None
+            if self._back_off is None:
+                _log.warning("Reading the feed until the stream is readable again: %s", error)
+                self._back_off = pauses(lambda: 0.0, _LONGEST_PAUSE)
+            await asyncio.sleep(next(self._back_off))
+            return None
 
     async def _join_group(self) -> None:
         await self._subscriber.start()
         self._has_group = True
 
-    async def _read(self) -> None:
+    async def _read(self) -> FeedEvent[Any] | None:
         if not self._has_group:
             await self._join_group()
-            self._receive(None)
-        message = await self._subscriber.get_one(timeout=_READ_SECONDS)
-        if message is None:
-            return
-        try:
-            self._receive(FeedEvent.model_validate_json(message.body))
-        except ValidationError:
-            self._receive(None)
-        await message.ack()
+            return None
+        await self._acknowledge()
+        for _ in range(_IDLE_READS):
+            message = await self._subscriber.get_one(timeout=_READ_SECONDS)
+            self._back_off = None
+            if message is not None:
+                try:
+                    return FeedEvent.model_validate_json(message.body)
+                except ValidationError:
+                    return None
+        return None
+
+    async def _acknowledge(self) -> None:
+        """Acknowledge every pending message, including any that a killed process has left."""
+        client: Any = await self._broker.connect()
+        pending = await client.xpending_range(
+            self._key, self._group, "-", "+", _MOST_PENDING, _CONSUMER
+        )
+        if pending:
+            await client.xack(self._key, self._group, *(one["message_id"] for one in pending))

@@ -7,7 +7,6 @@ import inspect
 import logging
 import threading
 from concurrent.futures import Future
-from contextlib import suppress
 from contextvars import copy_context
 from functools import partial
 from pathlib import Path
@@ -31,8 +30,6 @@ if TYPE_CHECKING:
 
 __all__ = ["GroupLostError", "subscribe"]
 
-_IDLE_SECONDS: Final = 60.0
-"""How long the stream may be silent before the feed is asked, because the newest event can be missing from it."""
 _log: Final = logging.getLogger(__name__)
 
 
@@ -82,18 +79,14 @@ def subscribe(
     running: list[asyncio.Task[None]] = []
     faults: list[BaseException] = []
 
-    async def read(stream: EventStream) -> None:
-        await stream.read_until_group_is_lost()
-        raise GroupLostError(name)
-
     @app.after_startup
     async def start() -> None:
         # Made only now, because the broker cannot start with a consumer group on a replica.
-        stream = EventStream(broker, name, delivery.receive)
+        stream = EventStream(broker, name, GroupLostError(name))
         await stream.start()
-        running.extend(map(asyncio.create_task, (delivery.run(), read(stream))))
-        for task in running:
-            task.add_done_callback(lambda _: app.exit())
+        task = asyncio.create_task(delivery.run(stream))
+        task.add_done_callback(lambda _: app.exit())
+        running.append(task)
 
     @app.on_shutdown
     async def stop() -> None:
@@ -120,7 +113,7 @@ class _Delivery:
         cursor_file: Path | None,
         after: str,
     ) -> None:
-        self._arrived: asyncio.Queue[FeedEvent[Any] | None] = asyncio.Queue(maxsize=1000)
+        self._received: FeedEvent[Any] | None = None
         self._handling = asyncio.Lock()
         self._thread = _HandlerThread()
         self._feed = feed
@@ -131,12 +124,6 @@ class _Delivery:
             self._cursor = cursor_file.read_text(encoding="utf-8").strip()
         self._pauses = pauses(lambda: 0.0)
 
-    def receive(self, event: FeedEvent[Any] | None) -> None:
-        """Take an event from the stream, or ``None`` if the feed should be asked."""
-        # An event that does not fit is fetched from the feed, so a failing handler never blocks the stream.
-        with suppress(asyncio.QueueFull):
-            self._arrived.put_nowait(event)
-
     async def finish_event(self, seconds: float) -> None:
         """Wait until the current event is handled and its cursor saved, and begin no other."""
         try:
@@ -145,32 +132,30 @@ class _Delivery:
         except TimeoutError:
             _log.warning("The event after %s was not finished, and will come again", self._cursor)
 
-    async def run(self) -> None:
+    async def run(self, stream: EventStream) -> None:
         while True:
             try:
-                await self._follow()
-            except (HistoryLostError, FeedRequestError):
+                await self._follow(stream)
+            except (GroupLostError, HistoryLostError, FeedRequestError):
                 raise
             except Exception:  # noqa: BLE001 - a handler may raise anything
                 pause = next(self._pauses)
                 _log.exception("Stopped after %s; retrying in %.1f s", self._cursor, pause)
                 await asyncio.sleep(pause)
 
-    async def _follow(self) -> None:
+    async def _follow(self, stream: EventStream) -> None:
         filler = await asyncio.to_thread(GapFiller, self._feed, self._cursor)
         await self._save(filler.cursor)
         await self._handle(filler.catch_up())
         while True:
-            try:
-                # On Python 3.11, wait_for drops a cancellation that comes together with an event.
-                async with asyncio.timeout(_IDLE_SECONDS):
-                    event = await self._arrived.get()
-            except TimeoutError:
-                event = None
-            if event is None:
+            # After a failure the stream's event is kept, because a site that lags does not have it yet.
+            if self._received is None:
+                self._received = await stream.next_event()
+            if self._received is None:
                 await self._handle(filler.catch_up())
             else:
-                await self._handle(filler.receive(event))
+                await self._handle(filler.receive(self._received))
+            self._received = None
 
     async def _handle(self, events: Iterator[FeedEvent[Any]]) -> None:
         while event := await asyncio.to_thread(next, events, None):

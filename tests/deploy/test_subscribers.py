@@ -27,7 +27,7 @@ from thidua.log import Names
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.service.stream_reader import new_client
 from thidua.testing.servers import own_redis, redis_binary
-from thidua.testing.waiting import until
+from thidua.testing.waiting import until, wait_until
 
 MANUAL = Path(__file__).parents[2] / "docs" / "consuming-events.md"
 EXAMPLE = re.findall(r"```python\n(.*?)```", MANUAL.read_text("utf-8"), re.DOTALL)[-1]
@@ -62,6 +62,10 @@ class Deployment:
         SecretsFolder(self.secrets, owned=False).create_missing_secrets()
         self.load_access_list()
         return f"redis://subscriber-{name}:{password.read_text()}@{LOOPBACK}:{self.server.port}"
+
+    async def lists(self, handled, written):
+        line = f"has read to {handled} / {written}"
+        await asyncio.to_thread(wait_until, lambda: line in self.access("list").output, line)
 
     def load_access_list(self):
         with redis.Redis.from_url(self.url("operator")) as operator:
@@ -135,13 +139,12 @@ async def test_the_example_receives_every_accepted_event_once_and_in_order(deplo
                 # From the feed at the start, then from the stream alone, then over a gap beyond its bound.
                 for size in (30, 45, len(year)):
                     await grow_to(size)
+                await deployment.lists(log.accepted[-1], log.accepted[-1])
             finally:
                 service.terminate()
                 await service.wait()
         assert [int(position) for position, _ in received()] == log.accepted
         assert {"ChairElected", "UnitRegisteredV2"} <= {name for _, name in received()}
-    listed = await asyncio.to_thread(deployment.access, "list")
-    assert f"has read to {log.accepted[-1]} / {log.accepted[-1]}" in listed.output
 
 
 UNRELIABLE = """
@@ -393,3 +396,52 @@ async def test_on_a_replica_the_example_backs_off_delivers_and_later_returns_to_
                 )
     assert [int(n) for n in re.findall(r"^event (\d+)", output(), re.MULTILINE)] == log.accepted
     assert output().count("Reading the feed") == 2
+
+
+STUCK = """
+import builtins, pathlib
+
+def print(*words, **options):
+    if pathlib.Path("stuck").exists():
+        raise ConnectionError("the database is away")
+    builtins.print(*words, **options)
+"""
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_a_stuck_handler_is_listed_as_behind_until_a_restart_has_handled_its_event(
+    deployment, tmp_path
+):
+    redis_url = await asyncio.to_thread(deployment.subscribe)
+    output = (tmp_path / "output").read_text
+    client = new_client(deployment.url("archive"))
+    with growing_log(tmp_path) as log:
+        streams = StreamPublisher(log.source, client, Names(), length=20)
+        async with client, serving_feed(log) as site:
+            async with running_service(tmp_path, STUCK + EXAMPLE, redis_url, site):
+                handled = log.adjust()
+                await streams.publish()
+                await deployment.lists(handled, handled)
+                (tmp_path / "stuck").touch()
+                last = log.adjust()
+                await streams.publish()
+                await until(lambda: "retrying" in output(), output)
+                await deployment.lists(handled, last)
+            async with running_service(tmp_path, EXAMPLE, redis_url, site):
+                await deployment.lists(last, last)
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_the_example_starts_while_redis_is_down_and_later_joins_the_stream(tmp_path):
+    output = (tmp_path / "output").read_text
+    with growing_log(tmp_path) as log, own_redis() as server:
+        server.kill()
+        async with serving_feed(log) as site, running_service(tmp_path, EXAMPLE, server.url, site):
+            await until(lambda: "Reading the feed" in output(), output)
+            position = log.adjust()
+            await until(lambda: f"event {position} " in output(), output)
+            server.start()
+            with redis.Redis.from_url(server.url) as admin:
+                await until(lambda: admin.exists(STREAM), output)

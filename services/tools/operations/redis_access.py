@@ -216,20 +216,25 @@ class RedisAccessManager:
             raise UnknownSubscriberError(subscriber)
 
     async def subscriber_positions(self) -> dict[str, tuple[int, int]]:
-        """Return, for each subscriber, the last log position read by its slowest consumer group and the last one in its stream."""
+        """Return, for each subscriber, the last log position handled by its slowest consumer group and the last one in its stream."""
         positions = {}
         for subscriber in await subscribers_with_redis_user(self.client):
             stream, read, written = self.names.events(subscriber), [], 0
             if await self.client.exists(stream):
                 groups = await self.client.xinfo_groups(stream)
-                read = [
-                    _log_position_from_stream_id(group["last-delivered-id"]) for group in groups
-                ]
+                read = [await self._handled_position(stream, group) for group in groups]
                 written = _log_position_from_stream_id(
                     (await self.client.xinfo_stream(stream))["last-generated-id"]
                 )
             positions[subscriber] = min(read, default=0), written
         return positions
+
+    async def _handled_position(self, stream: str, group: dict[str, Any]) -> int:
+        """Return the log position before a consumer group's first unacknowledged message, or else the last that it read."""
+        pending = await self.client.xpending(stream, group["name"])
+        if pending["pending"]:
+            return _log_position_from_stream_id(pending["min"]) - 1
+        return _log_position_from_stream_id(group["last-delivered-id"])
 
     async def publishers_with_redis_user(self) -> frozenset[str]:
         """Return the publishers that currently have a Redis user."""
