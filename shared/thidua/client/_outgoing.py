@@ -112,13 +112,15 @@ def _format_decimal(value: Decimal) -> str:
 
 def _given_fields(model: BaseModel) -> dict[str, object]:
     """
-    Return the fields that the program set, and the constant tags that tell a union's members apart.
+    Return the fields that the program set or added to, and the constant tags that tell a union's members apart.
 
     Without defaults, the same call gives the same event after a release has added a field.
     """
     given = {}
     for name, field in type(model).model_fields.items():
         is_tag = get_origin(field.annotation) is Literal and len(get_args(field.annotation)) == 1
-        if is_tag or name in model.model_fields_set:
-            given[field.alias or name] = getattr(model, name)
+        value = getattr(model, name)
+        is_changed = value != field.get_default(call_default_factory=True)
+        if is_tag or is_changed or name in model.model_fields_set:
+            given[field.alias or name] = value
     return given
