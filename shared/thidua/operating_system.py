@@ -47,10 +47,14 @@ def locked(path: Path, *, wait: bool) -> Iterator[None]:
     """
     path.parent.mkdir(parents=True, exist_ok=True, mode=_PRIVATE_FOLDER)
     file = open_private(path)
+    holder = os.getpid()
     try:
         _lock(file, wait=wait)
         yield
     finally:
+        # A forked child shares the lock: closing alone would leave it held, and the child must not release it.
+        if os.getpid() == holder:
+            _unlock(file)
         os.close(file)
 
 
@@ -86,6 +90,9 @@ if sys.platform == "win32":
                     raise BlockingIOError from None
             else:
                 return
+
+    def _unlock(file: int) -> None:
+        """Do nothing: Windows has no fork, so closing the file releases the lock."""
 else:
     import fcntl
 
@@ -99,3 +106,6 @@ else:
 
     def _lock(file: int, *, wait: bool) -> None:
         fcntl.flock(file, fcntl.LOCK_EX if wait else fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+    def _unlock(file: int) -> None:
+        fcntl.flock(file, fcntl.LOCK_UN)

@@ -196,7 +196,8 @@ def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
         again=True,
     )
     try:
-        _note_delivery(client.door, client.flush()._reasons)
+        client.flush()
+        _note_delivery(client)
     except RetryError as error:
         note(error)
     finally:

@@ -211,7 +211,7 @@ def _accept(client: PublisherClient, invitation: Invitation, key: SigningKey, na
             note(both(problem.get(f"{part}_vi", ""), problem.get(f"{part}_en", "")))
         raise typer.Exit(Exit.REFUSED)
     if flushed.unsent:
-        _note_delivery(client.door, flushed._reasons)
+        _note_delivery(client)
         raise NotJoinedYetError(
             both("Chưa biết sổ đã ghi khóa hay chưa.", "The key may not have been recorded yet.")
         )

@@ -14,6 +14,7 @@ import typer
 from thidua._language import Message, both, concat, join
 from thidua._os_errors import os_reason
 from thidua.cli._terminal import ask_secret, echo
+from thidua.client._holds import STAYS_QUEUED
 from thidua.client._results import blocked_reason
 from thidua.client.client_proof import ProofFileError
 from thidua.client.door_client import NoReceiptError
@@ -35,8 +36,8 @@ from thidua.tlog.policy import PolicyFileError
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from thidua.client.door_client import DoorClient
     from thidua.client.outbox import Item, Outbox
+    from thidua.client.publisher_client import PublisherClient
 
 SCHEMA_VERSION: Final = 1
 
@@ -252,12 +253,35 @@ def _held_line(service: str, reason: str) -> str:
     return concat(f"{service}: ", both(refusal.title_vi, refusal.title_en), " (", reason, ")")
 
 
-def _note_delivery(door: DoorClient, held: Mapping[str, str]) -> None:
+def _note_delivery(client: PublisherClient) -> None:
     """Print why events are still queued, and warn if this machine's clock is wrong."""
-    for service, reason in held.items():
-        note(_held_line(service, reason))
-    if door._clock_warning is not None:
-        note(door._clock_warning)
+    for service, hold in client._held.items():
+        if hold.summary not in CATALOGUE:
+            note(_held_line(service, hold.reason))
+            continue
+        note(_held_line(service, hold.summary))
+        if hold.signer_fault is not None:
+            note(hold.reason)
+    if _is_signer_rejected(client):
+        note(STAYS_QUEUED)
+    if client.door._clock_warning is not None:
+        note(client.door._clock_warning)
+
+
+def _is_signer_rejected(client: PublisherClient) -> bool:
+    """Return whether the server has finally refused the publisher's key or origin."""
+    return any(
+        hold.summary == hold.signer_fault and not hold.retry for hold in client._held.values()
+    )
+
+
+def _delivery_outcome(client: PublisherClient, items: list[Item]) -> Exit:
+    """Return the exit code for sent events. A members-only site rejects a key before it has seen any event."""
+    if not _is_signer_rejected(client) or not any(item.is_unsent for item in items):
+        return outcome_of(items)
+    if any(item.state is State.RECORDED for item in items):
+        return Exit.PARTLY
+    return Exit.REFUSED
 
 
 def _note_blockers(outbox: Outbox, items: Iterable[Item]) -> None:

@@ -290,7 +290,7 @@ def publish(client: PublisherClient, subject: str, data: EventData, name: str) -
     document = data.model_dump(mode="json")
     item = client.publish(data.TYPE, subject, document, event_id=f"{name}:{number}")
     if item.is_unsent:
-        _note_delivery(client.door, client._held)
+        _note_delivery(client)
     return item
 
 

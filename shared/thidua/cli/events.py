@@ -26,6 +26,7 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _delivery_outcome,
     _line_of,
     _note_blockers,
     _note_delivery,
@@ -33,7 +34,6 @@ from thidua.cli.answers import (
     fail,
     identity,
     note,
-    outcome_of,
     show,
 )
 from thidua.client._outgoing import Outgoing
@@ -324,11 +324,11 @@ def send_event(
         ]
         blocked: dict[str, str] = {}
         try:
-            blocked = client.flush()._reasons
+            blocked = client.flush().held
         except RetryError as error:
             note(error)
         else:
-            _note_delivery(client.door, blocked)
+            _note_delivery(client)
     items: list[Item] = [client.outbox.item(item.n) for item in queued]
     show(
         {"events": [document_of(item) for item in items]},
@@ -336,7 +336,7 @@ def send_event(
         as_json=as_json,
     )
     _note_blockers(client.outbox, items)
-    code = outcome_of(items)
+    code = _delivery_outcome(client, items)
     if Code.KEY_UNKNOWN in blocked.values():
         note(
             both(

@@ -153,7 +153,7 @@ def rotate(
                 copy_owner(Path(settings.need("key_file")).expanduser(), new_key_file)
             flushed = client.flush()
             if flushed.unsent:
-                _note_delivery(client.door, client._held)
+                _note_delivery(client)
                 note(
                     both(
                         "Hãy gửi hết hộp gửi bằng khóa cũ trước",
@@ -176,7 +176,7 @@ def rotate(
             client.flush()
             rotation = client.outbox.item(rotation.n)
     if rotation.is_unsent:
-        _note_delivery(client.door, client._held)
+        _note_delivery(client)
     show({"event": document_of(rotation)}, [_line_of(rotation)], as_json=as_json)
     if rotation.state is State.RECORDED:
         _switch_settings_to_new_key(settings, new_key_file, new_kid)

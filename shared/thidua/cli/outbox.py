@@ -19,15 +19,17 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
+    _delivery_outcome,
     _line_of,
     _note_blockers,
     _note_delivery,
     document_of,
     identity,
     note,
-    outcome_of,
     show,
 )
+from thidua.client._holds import is_signer_fault
+from thidua.client._results import time_waited
 from thidua.client.outbox import Outbox
 
 app = typer.Typer(
@@ -54,6 +56,17 @@ def _describe_outbox(outbox: Outbox, *, as_json: bool) -> dict[str, object]:
     elif not as_json:
         note(concat(both("Hộp gửi", "Outbox"), f": {folder}"))
     return {"outbox": str(folder), "outbox_existed": exists}
+
+
+def _describe_wait(seconds: int) -> str:
+    minutes, seconds = divmod(seconds, 60)
+    hours, minutes = divmod(minutes, 60)
+    days, hours = divmod(hours, 24)
+    if days:
+        return both(f"đã chờ {days} ngày {hours} giờ", f"had waited {days} d {hours} h")
+    if hours:
+        return both(f"đã chờ {hours} giờ {minutes} phút", f"had waited {hours} h {minutes} min")
+    return both(f"đã chờ {minutes} phút {seconds} giây", f"had waited {minutes} min {seconds} s")
 
 
 @app.command("list")
@@ -142,6 +155,9 @@ def flush_outbox(
     items = sorted(
         {item.n: item for item in (*flushed.settled, *flushed.unsent)}.values(), key=lambda i: i.n
     )
+    waits = {
+        item.n: round(time_waited(item, client.now()).total_seconds()) for item in flushed.settled
+    }
     show(
         {
             "recorded": len(flushed.recorded),
@@ -149,13 +165,18 @@ def flush_outbox(
             "unsent": len(flushed.unsent),
             "held": flushed.held,
             **described,
-            "events": [document_of(item) for item in items],
+            "events": [
+                {**document_of(item), "waited_seconds": waits.get(item.n)} for item in items
+            ],
         },
         [_line_of(item) for item in items],
         as_json=as_json,
     )
-    _note_delivery(client.door, flushed._reasons)
-    if flushed.stuck:
+    if not as_json:
+        for item in flushed.settled:
+            note(concat(f"{item.id}: ", _describe_wait(waits[item.n])))
+    _note_delivery(client)
+    if any(not is_signer_fault(item.answer) for item in flushed.stuck):
         note(
             both(
                 "Sửa rồi bỏ sự kiện bị trả lại: thidua outbox drop N",
@@ -163,7 +184,7 @@ def flush_outbox(
                 en_alone="Correct the rejected event, then drop the original: thidua outbox drop N",
             )
         )
-    code = outcome_of(items)
+    code = _delivery_outcome(client, items)
     if adopt and flushed.held and code is Exit.GOOD:
         note(
             both(

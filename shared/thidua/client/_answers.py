@@ -59,6 +59,9 @@ class NoVerdictError(RetryError):
     ``needs_attention`` is true if waiting will not help.
     """
 
+    denied_code: str | None = None
+    """The code of the product's own denial, if this machine's clock explains it."""
+
     def __init__(self, response: httpx.Response, reason: str, *, needs_attention: bool) -> None:
         super().__init__(reason)
         self.reason = reason
@@ -113,7 +116,9 @@ def read_answer(response: httpx.Response, is_expected: Callable[[Any], bool] | N
         raise foreign_answer(response) from None
     if is_problem(document):
         if _is_signature_denied(response, document) and (clock := wrong_clock(response)):
-            raise NoVerdictError(response, clock, needs_attention=True)
+            error = NoVerdictError(response, clock, needs_attention=True)
+            error.denied_code = document["code"]
+            raise error
         return document
     if response.is_success and is_expected is not None and is_expected(document):
         return document

@@ -15,9 +15,17 @@ import httpx
 
 from thidua._language import both
 from thidua._network import CertificateError
+from thidua.client._holds import Hold
 from thidua.client._outgoing import EventId, Outgoing
 from thidua.client._reading import Reading, fetch_document
-from thidua.client._results import Recorded, Refused, Result, earlier_refusal_reason, result_of
+from thidua.client._results import (
+    Recorded,
+    Refused,
+    Result,
+    earlier_refusal_reason,
+    result_of,
+    time_waited,
+)
 from thidua.client._trial import Trial, try_event
 from thidua.client.door_client import DoorClient
 from thidua.client.feed import Feed, FeedEvent, FeedFilter, FeedUnavailableError
@@ -192,9 +200,13 @@ class Client:
                 numbers.update(item.n for item in (*flushed.settled, *flushed.unsent))
             except LockedError:
                 delay = _ANOTHER_WORKER
-            return [
-                self._note_result(sender, sender.outbox.item(n), delay) for n in sorted(numbers)
-            ]
+            results = []
+            for item in map(sender.outbox.item, sorted(numbers)):
+                result = self._note_result(sender, item, delay)
+                if isinstance(result, (Recorded, Refused)):
+                    result = replace(result, waited=time_waited(item, sender.now()))
+                results.append(result)
+            return results
 
     @_noting_remedy()
     def read(self, path: str, /, **query: str | int) -> Reading:
@@ -212,7 +224,7 @@ class Client:
                 if self._read_position < written:
                     time.sleep(4 * _POLL_SECONDS)
             document = fetch_document(door, path, query)
-        return Reading(document["data"], self._read_position >= written, document)
+        return Reading(document.get("data", document), self._read_position >= written, document)
 
     def follow(
         self,
@@ -251,13 +263,16 @@ class Client:
         sender = identity._client_with(
             partial(self._open_door, seconds), wait=math.ceil(self._timeout)
         )
+        sender._trusts_receipts = True
         with closing(sender.door):
             yield sender
 
     def _note_result(self, sender: PublisherClient, item: Item, delay: str | None) -> Result:
         """Return an item's result, and remember its position for :meth:`read`."""
-        delay = delay or sender._held.get(item.service)
-        result = result_of(item, sender.outbox._blocker_of(item), delay)
+        hold = sender._held.get(item.service)
+        if delay is not None:
+            hold = Hold(delay, delay)
+        result = result_of(item, sender.outbox._blocker_of(item), hold)
         if isinstance(result, Recorded):
             self._written_position = max(self._written_position, result.position)
         return result
@@ -291,8 +306,9 @@ def _type_name(event: object) -> str:
 def _deliver(sender: PublisherClient, item: Item, deadline: float) -> str | None:
     """Send the outbox once, unless another worker sends *item* first. Return the error that prevented it, if any."""
     while sender.outbox.item(item.n).is_unsent:
+        sender.wait = max(0, math.ceil(deadline - time.monotonic()))
         try:
-            sender._send_once()
+            sender._send_once(item.service)
         except LockedError:
             if time.monotonic() >= deadline:
                 return _ANOTHER_WORKER

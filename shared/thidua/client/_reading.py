@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
 from thidua._language import both
-from thidua.client._answers import has_fields, is_problem
-from thidua.client.door_client import DoorBusyError
+from thidua.client._answers import has_fields
+from thidua.client._holds import is_signer_fault
+from thidua.client.door_client import _refusal_error
 from thidua.client.identity import SettingValueError
 from thidua.errors import RejectError
 
@@ -18,13 +20,21 @@ if TYPE_CHECKING:
 
     from thidua.client.door_client import DoorClient
 
+_WITHOUT_DATA: Final = re.compile(
+    r"/v1/(archive|checks|entries|event-types|evidence|feed|fingerprints|outcome|publishers|receipts|refusals|status"
+    r"|keys/.+/head|.+\.json)(/.*)?"
+)
+"""The routes whose JSON is not wrapped in ``data``."""
+_NOT_JSON: Final = re.compile(r"/v1/(proofs/.+|.+\.ics|evidence/[0-9a-f]{64})")
+
 
 @dataclass(frozen=True, slots=True)
 class Reading:
     """
     An answer of the read API. ``document`` is the whole of it, with fields such as ``position`` and ``next``.
 
-    ``is_current`` is false if the site did not catch up with this client's own events in time.
+    ``is_current`` is false if the site did not catch up with this client's own events in time. For a route that
+    has no ``data``, such as ``/v1/status``, ``data`` is the whole answer too.
     """
 
     data: Any
@@ -50,9 +60,18 @@ def fetch_document(door: DoorClient, path: str, query: Mapping[str, str | int]) 
     # The site answers a trailing slash with a redirect, and redirects are never followed.
     route, separator, parameters = path.partition("?")
     url = httpx.URL(route.rstrip("/") + separator + parameters).copy_merge_params(query)
-    reply = door._request("GET", str(url), has_fields("data"))
-    if not is_problem(reply.document):
+    if _NOT_JSON.fullmatch(url.path):
+        raise SettingValueError(
+            "path", both("đường dẫn trả về JSON", "a route that answers with JSON"), path
+        )
+    if _WITHOUT_DATA.fullmatch(url.path):
+        reply = door._request("GET", str(url), has_fields())
+        # These answers share no field, so only a known route can show that no gateway answers for the site.
+        door.status()
+    else:
+        reply = door._request("GET", str(url), has_fields("data"))
+    if httpx.codes.is_success(reply.status):
         return reply.document
-    if reply.is_retryable:
-        raise DoorBusyError(door.url, reply.document["code"], reply.retry_after)
+    if reply.is_retryable and not is_signer_fault(reply.document):
+        raise _refusal_error(door.url, reply)
     raise ReadError(path, reply.document)

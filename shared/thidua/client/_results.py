@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import shlex
 from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Literal
 
-from thidua._language import both
+from thidua._language import both, concat
+from thidua.client._holds import STAYS_QUEUED, Hold, is_signer_fault, problem_reason
 from thidua.client.outbox_state import State
+from thidua.clock import parse_rfc3339
 
 if TYPE_CHECKING:
     from thidua.client.outbox_state import Item
@@ -28,6 +31,8 @@ class Recorded(_Result):
     position: int
     receipt: dict[str, Any] = field(repr=False)
     state: Literal["recorded"] = field(default="recorded", repr=False)
+    waited: timedelta | None = field(default=None, repr=False, compare=False)
+    """In the results of a flush: how long the event had waited in the outbox."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +43,8 @@ class Refused(_Result):
     reason: str
     receipt: dict[str, Any] = field(repr=False)
     state: Literal["refused"] = field(default="refused", repr=False)
+    waited: timedelta | None = field(default=None, repr=False, compare=False)
+    """In the results of a flush: how long the event had waited in the outbox."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +58,12 @@ class Waiting(_Result):
 
 @dataclass(frozen=True, slots=True)
 class Rejected(_Result):
-    """The server turned the event away without logging it. It holds back its service's later events until it is dropped."""
+    """
+    The server turned the event away without logging it, and waiting does not help. The event stays in the outbox.
+
+    If the key, origin or clock is at fault, a flush sends the event after the repair. Otherwise the event holds
+    back its service's later events until it is dropped.
+    """
 
     code: str
     reason: str
@@ -69,9 +81,11 @@ class Dropped(_Result):
 Result = Recorded | Refused | Waiting | Rejected | Dropped
 
 
-def result_of(item: Item, blocker: Item | None, delay: str | None) -> Result:
-    """Return an item's result. *blocker* is a rejected event before it, and *delay* any other reason why it waits."""
+def result_of(item: Item, blocker: Item | None, hold: Hold | None) -> Result:
+    """Return an item's result. *blocker* is a rejected event before it, and *hold* any other reason why it waits."""
     answer = item.answer or {}
+    if item.is_unsent and hold is not None and hold.signer_fault is not None:
+        return Rejected(item.id, hold.signer_fault, str(concat(hold.reason, " ", STAYS_QUEUED)))
     match item.state:
         case State.RECORDED:
             return Recorded(item.id, answer["position"], answer)
@@ -88,15 +102,20 @@ def result_of(item: Item, blocker: Item | None, delay: str | None) -> Result:
         case State.QUEUED | State.SIGNED:
             if blocker is not None:
                 return Waiting(item.id, str(blocked_reason(blocker)), blocker.id)
-            return Waiting(item.id, str(delay or both("Chưa có kết quả.", "Not decided yet.")))
+            if hold is not None:
+                return Waiting(item.id, str(hold.reason))
+            return Waiting(item.id, str(both("Chưa có kết quả.", "Not decided yet.")))
 
 
-def problem_reason(problem: dict[str, Any]) -> str:
-    """Return what a problem document says is wrong, and how to fix it."""
-    return both(
-        f"{problem.get('detail_vi')} {problem.get('fix_vi')}",
-        f"{problem.get('detail_en')} {problem.get('fix_en')}",
-    )
+def time_waited(item: Item, now: datetime) -> timedelta:
+    """Return the time from the queueing of an event that was just delivered to its arrival."""
+    arrival = now
+    if stated := (item.answer or {}).get("rx"):
+        # A sandbox's simulated clock says nothing about the wait.
+        received = parse_rfc3339(stated)
+        if item.time < received < now:
+            arrival = received
+    return max(arrival - item.time, timedelta())
 
 
 def earlier_refusal_reason(receipt: dict[str, Any]) -> str:
@@ -113,6 +132,8 @@ def blocked_reason(blocker: Item) -> str:
     """Return the message for an event that waits behind the rejected event *blocker*."""
     code = (blocker.answer or {}).get("code")
     command = f"thidua outbox drop {blocker.n} --confirm {shlex.quote(blocker.id)}"
+    if is_signer_fault(blocker.answer):
+        command = "thidua outbox flush"
     return both(
         f"Phải chờ vì sự kiện {blocker.id} trước đó bị trả lại ({code}). Hãy khắc phục rồi chạy: {command}",
         f"Waits behind the rejected event {blocker.id} ({code}). Fix the cause, and run: {command}",

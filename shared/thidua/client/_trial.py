@@ -6,8 +6,9 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from thidua._language import both
-from thidua.client._results import earlier_refusal_reason, problem_reason
-from thidua.client.door_client import DoorBusyError
+from thidua.client._holds import is_signer_fault, problem_reason
+from thidua.client._results import earlier_refusal_reason
+from thidua.client.door_client import DoorBusyError, DoorUnreachableError, _refusal_error
 from thidua.client.outbox_state import IN_LOG
 from thidua.contracts import CONTRACTS
 from thidua.refusals import Code
@@ -65,7 +66,13 @@ def try_event(client: PublisherClient, event: Outgoing) -> Trial:
     not_checked = [_LATER_CHANGES]
     if client.outbox.services:
         not_checked.append(_WAITING_EVENTS)
-    reply = _ask_server(client, event)
+    try:
+        reply = _ask_server(client, event)
+    except (DoorBusyError, DoorUnreachableError) as error:
+        hold = client._hold_for(error)
+        if hold.signer_fault is None:
+            raise
+        return Trial("would-be-refused", tuple(not_checked), hold.signer_fault, hold.reason)
     code = reply.document.get("code")
     if code == Code.HEADER_INVALID:
         return Trial("valid-locally", (_RULES, *not_checked), reason=_OLD_SERVER)
@@ -74,8 +81,8 @@ def try_event(client: PublisherClient, event: Outgoing) -> Trial:
         receipt = client._fetch_receipt(str(earlier.event_hash))
         if receipt is not None:
             return _trial_of_repeat(receipt)
-    if reply.is_retryable and reply.outcome != "refused":
-        raise DoorBusyError(client.door.url, str(code), reply.retry_after)
+    if reply.is_retryable and reply.outcome != "refused" and not is_signer_fault(reply.document):
+        raise _refusal_error(client.door.url, reply)
     if code == Code.DUPLICATE_ID:
         not_checked.append(_SAME_CONTENT)
     return _trial_of(reply.document, not_checked)

@@ -23,6 +23,7 @@ from thidua.client._answers import (
     read_answer,
     wrong_clock,
 )
+from thidua.client._holds import is_signer_fault, problem_reason
 from thidua.client._retry_after import parse_retry_after
 from thidua.client._type_names import closest_type
 from thidua.client.client_proof import ClientProof
@@ -62,6 +63,7 @@ class DoorUnreachableError(RetryError):
     )
     needs_attention = False
     seconds = 0.0
+    _denied_code: str | None = None
 
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(
@@ -83,6 +85,7 @@ def _unreachable(url: str, error: NoVerdictError | httpx.HTTPError) -> DoorUnrea
     unreachable = DoorUnreachableError(url, error.reason)
     unreachable.args = (concat(f"{url}: ", error.reason),)
     unreachable.needs_attention, unreachable.seconds = error.needs_attention, error.seconds
+    unreachable._denied_code = error.denied_code
     return unreachable
 
 
@@ -93,6 +96,7 @@ class DoorBusyError(RetryError):
         "Máy chủ tạm thời chưa phục vụ được; hãy gửi lại chính sự kiện này.",
         "Send the same event again later.",
     )
+    _problem: dict[str, Any] | None = None
 
     def __init__(self, url: str, code: str, seconds: float) -> None:
         super().__init__(f"{url}: {code}")
@@ -297,7 +301,7 @@ class DoorClient:
         reply = self._submit(json.dumps(tokens), headers, _is_batch)
         results = reply.document.get("results", ())
         if len(results) != len(tokens):
-            raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
+            raise _refusal_error(self.url, reply)
         if arrival_receipts := reply.document.get("arrival_receipts"):
             for result in results:
                 if result.get("status") == "pending":
@@ -313,7 +317,7 @@ class DoorClient:
             "GET", f"/v1/keys/{kid}/head", has_fields("heads"), params={"service": service}
         )
         if reply.status != _OK:
-            raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
+            raise _refusal_error(self.url, reply)
         service_head = reply.document["heads"].get(service, {})
         seq = int(service_head.get("seq", 0))
         return ChainHead(seq, service_head["hash"]) if seq else ChainHead()
@@ -396,5 +400,12 @@ def _is_batch(document: Any) -> bool:
     )
 
 
-def _error_code(reply: Reply) -> str:
-    return str(reply.document.get("code") or f"HTTP {reply.status}")
+def _refusal_error(url: str, reply: Reply) -> DoorBusyError:
+    """Return the error for a refused request, with the server's explanation. Released programs catch this class."""
+    code = str(reply.document.get("code") or f"HTTP {reply.status}")
+    error = DoorBusyError(url, code, reply.retry_after)
+    if is_problem(reply.document):
+        error._problem = reply.document
+    if is_signer_fault(reply.document):
+        error.remedy = problem_reason(reply.document)
+    return error

@@ -7,7 +7,8 @@ anything is sent, so after any failure the same bytes are resent and get the sam
 its last event that is in the log.
 
 If the door rejects an event permanently, the event is stuck: it blocks its chain until a user
-drops it. Events signed after it cannot have reached the log, so they are then signed again.
+drops it. Events signed after it cannot have reached the log, so they are then signed again. An event that is
+stuck because of the publisher's key or origin needs no dropping: every attempt tries it again.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from typing import TYPE_CHECKING, Any, Final
 from thidua._language import both
 from thidua._os_errors import os_reason
 from thidua._ownership import create_for_folder_owner
+from thidua.client._holds import is_signer_fault
 from thidua.client._outgoing import Outgoing
 from thidua.client.door_client import NoTypeError
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
@@ -268,6 +270,21 @@ class Outbox:
                     return rejected
         return None
 
+    def _is_stalled(self, service: str) -> bool:
+        """Return whether a service has left this outbox's latest events undecided, in any process."""
+        with self._store.reading() as connection:
+            query = "SELECT 1 FROM stalled_services WHERE service = ?"
+            return connection.execute(query, (service,)).fetchone() is not None
+
+    def _set_stalled(self, service: str, *, is_stalled: bool) -> None:
+        if self._is_stalled(service) == is_stalled:
+            return
+        with self._store.changing() as connection:
+            if is_stalled:
+                connection.execute("INSERT OR IGNORE INTO stalled_services VALUES (?)", (service,))
+            else:
+                connection.execute("DELETE FROM stalled_services WHERE service = ?", (service,))
+
     def _exists(self) -> bool:
         return self._store._exists()
 
@@ -280,8 +297,8 @@ class Outbox:
         Return the next batch of events to send, in order and all for the same service.
 
         The services listed in the argument *held* are skipped. A service is also skipped if it permanently
-        rejected an event signed with the current key. An event that was rejected under a different key is
-        tried again.
+        rejected an event signed with the current key. An event that was rejected under a different key, or
+        because of the key or the origin, is tried again.
         """
         blocked = set(held)
         run: list[Item] = []
@@ -290,7 +307,8 @@ class Outbox:
                 service, state, signed_by = row[6], row[7], row[10]
                 if service in blocked:
                     continue
-                if state == State.STUCK and signed_by == kid:
+                is_stuck = state == State.STUCK and signed_by == kid
+                if is_stuck and not is_signer_fault(json.loads(row[8])):
                     blocked.add(service)
                     if run and service == run[0].service:
                         break
@@ -314,7 +332,11 @@ class Outbox:
             head = _load_chain_head(connection, publisher.kid, service)
             for item in run:
                 version = item.signed
-                if version is None or not _is_next_in_chain(version, head, publisher):
+                if (
+                    version is None
+                    or not _is_next_in_chain(version, head, publisher)
+                    or _has_mistyped_origin(connection, version, publisher)
+                ):
                     publisher.heads[service] = head
                     version = _sign_item(item, publisher)
                     connection.execute(
@@ -322,6 +344,8 @@ class Outbox:
                         version,
                     )
                     _update_item(connection, item.n, State.SIGNED, signed=version.hash)
+                elif item.state is State.STUCK:
+                    _update_item(connection, item.n, State.SIGNED)
                 signed.append(version)
                 head = version.link
         return signed
@@ -572,6 +596,21 @@ def _is_next_in_chain(version: Version, head: ChainHead, publisher: Publisher) -
     except SignatureError:
         return False
     return True
+
+
+def _has_mistyped_origin(
+    connection: sqlite3.Connection, version: Version, publisher: Publisher
+) -> bool:
+    """
+    Return whether an event was signed before the publisher's origin was corrected.
+
+    A stored checkpoint shows that the former origin is a real log, whose events must not go to another.
+    """
+    origin = json.loads(parse_jws(version.jws).payload)["aud"]
+    if origin == publisher.origin:
+        return False
+    query = "SELECT 1 FROM checkpoints WHERE origin = ?"
+    return connection.execute(query, (origin,)).fetchone() is None
 
 
 def _sign_item(item: Item, publisher: Publisher) -> Version:

@@ -43,11 +43,12 @@ CORRECTIONS_VERSION: Final = 2
 _LOCK_TIMEOUT: Final = 60.0
 """Seconds to wait for another process's lock on the database; a change takes milliseconds."""
 UNSENT_STATES: Final = "state IN ('queued', 'signed', 'stuck')"
-_EVIDENCE_SCHEMA: Final = """
+_LATER_TABLES: Final = """
 CREATE TABLE IF NOT EXISTS receipts (jws TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS checkpoints (origin TEXT PRIMARY KEY, note TEXT NOT NULL);
+CREATE TABLE IF NOT EXISTS stalled_services (service TEXT PRIMARY KEY);
 """
-"""The tables that an outbox of release 0.2.0 lacks. That release ignores them."""
+"""The tables that an outbox of an earlier release may lack. That release ignores them."""
 _SCHEMA: Final = f"""
 CREATE TABLE events (
   n INTEGER PRIMARY KEY, id TEXT NOT NULL, type TEXT NOT NULL, subject TEXT NOT NULL, data TEXT NOT NULL, time TEXT NOT NULL,
@@ -62,7 +63,7 @@ CREATE TABLE signatures (
 );
 CREATE INDEX signatures_by_chain ON signatures (kid, service);
 CREATE TABLE heads (kid TEXT, service TEXT, seq INTEGER NOT NULL, hash TEXT NOT NULL, PRIMARY KEY (kid, service));
-{_EVIDENCE_SCHEMA}"""
+{_LATER_TABLES}"""
 
 
 class OutboxDamagedError(JournalDamagedError):
@@ -146,7 +147,7 @@ class OutboxStore:
                 if version:
                     _add_column(connection, "correction")
                     _add_column(connection, "paper")
-                    connection.executescript(_EVIDENCE_SCHEMA)
+                    connection.executescript(_LATER_TABLES)
             self._created = bool(version)
         self._created = self._created and exists
         return self._created

@@ -8,6 +8,7 @@ services respond, events are processed in the order in which they were queued.
 
 from __future__ import annotations
 
+import math
 import time
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
@@ -17,6 +18,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from thidua._language import both, message_of
 from thidua.client._answers import is_problem
+from thidua.client._holds import PENDING, Hold, busy_hold, hold_of, is_signer_fault
 from thidua.client._outgoing import EventId, Outgoing
 from thidua.client.door_client import (
     DoorBusyError,
@@ -30,11 +32,11 @@ from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RetryError, StopError
 from thidua.journal import LockedError
-from thidua.refusals import Code
+from thidua.refusals import Code, problem
 from thidua.signing.base64url import encode_base64url
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Collection, Iterator
 
     from thidua.client.door_client import Publisher, Reply
     from thidua.client.outbox import Item, Outbox, Version
@@ -44,6 +46,7 @@ BATCH: Final = 50
 WAIT_SECONDS: Final = 10
 _FIRST_PAUSE: Final = 0.5
 _LOCK_POLL_SECONDS: Final = 0.1
+_DECISION_POLL_SECONDS: Final = 0.25
 LONGEST_PAUSE: Final = 60.0
 _CHECKPOINT_SECONDS: Final = 60.0
 """The time for which a client names the same checkpoint before it fetches the latest."""
@@ -76,11 +79,6 @@ class Flushed:
     settled: tuple[Item, ...]
     unsent: tuple[Item, ...]
     held: dict[str, str]
-    _reasons: dict[str, str] = field(init=False, repr=False, compare=False)
-
-    def __post_init__(self) -> None:
-        object.__setattr__(self, "_reasons", self.held)
-        object.__setattr__(self, "held", {name: str(why) for name, why in self.held.items()})
 
     @property
     def recorded(self) -> list[Item]:
@@ -124,17 +122,18 @@ def _random_fraction() -> float:
 class _SendAttemptResult:
     """The result of one attempt to send the outbox: the events logged, the services blocked and the requested retry delay."""
 
-    held: dict[str, str] = field(default_factory=dict)
+    started: float
+    held: dict[str, Hold] = field(default_factory=dict)
     settled: list[int] = field(default_factory=list)
+    pending: dict[str, str] = field(default_factory=dict)
+    """The hash of the first event that each service has received but not decided."""
     retry: bool = False
     after: float = 0.0
 
-    def block_service(
-        self, service: str, reason: str, *, retry: bool = True, after: float = 0.0
-    ) -> None:
-        self.held.setdefault(service, reason)
-        self.retry = self.retry or retry
-        self.after = max(self.after, after)
+    def block_service(self, service: str, hold: Hold) -> None:
+        self.held.setdefault(service, hold)
+        self.retry = self.retry or hold.retry
+        self.after = max(self.after, hold.after)
 
 
 @dataclass(slots=True)
@@ -166,7 +165,9 @@ class PublisherClient:
     """The checkpoint that this client gave the publisher, as opposed to one that the calling program set."""
     _next_checkpoint: Checkpoint | None = field(default=None, init=False, repr=False)
     """The latest checkpoint, which replaces the stored one once an event has named that."""
-    _held: dict[str, str] = field(default_factory=dict, init=False, repr=False)
+    _trusts_receipts: bool = field(default=False, init=False, repr=False)
+    """Whether a repeated event keeps its receipt while the log cannot be asked. A flush still finds a lost event."""
+    _held: dict[str, Hold] = field(default_factory=dict, init=False, repr=False)
     """The reason for which the latest attempt left each service's events unsent."""
     _find_successor: Callable[[Publisher], Publisher] | None = field(
         default=None, init=False, repr=False
@@ -220,7 +221,7 @@ class PublisherClient:
         with suppress(
             RetryError
         ):  # The event stays queued: another process is sending, or the door does not answer.
-            self._send_once()
+            self._send_once(item.service)
         item = self.outbox.item(item.n)
         if (blocker := self.outbox._blocker_of(item)) is not None:
             return replace(item, blocked_by=blocker.id)
@@ -294,7 +295,7 @@ class PublisherClient:
         try:
             log_head = self.door.head(kid, service)
         except RetryError:
-            return False
+            return self._trusts_receipts
         return (
             self._signed_events_since_known_chain_head(self.outbox.head(kid, service), log_head)
             is not None
@@ -313,8 +314,16 @@ class PublisherClient:
         deadline = self.clock() + patience
         with self._sending(deadline):
             self._requeue_lost_events()
-            settled, held = self._send_until(deadline, adopt=adopt)
-        return Flushed(tuple(self.outbox.item(n) for n in settled), tuple(self.outbox.unsent), held)
+            waiting = [item.n for item in self.outbox.unsent]
+            progress = self._send_round(adopt=adopt)
+        settled = self._keep_sending(progress, SERVICES, deadline, adopt=adopt)
+        # Another worker may have delivered some events between the rounds.
+        items = map(self.outbox.item, dict.fromkeys([*settled, *waiting]))
+        return Flushed(
+            tuple(item for item in items if item.state in IN_LOG),
+            tuple(self.outbox.unsent),
+            {service: str(hold.summary) for service, hold in self._held.items()},
+        )
 
     @contextmanager
     def _sending(self, deadline: float) -> Iterator[None]:
@@ -350,40 +359,77 @@ class PublisherClient:
                         self._confirmed_chains.clear()
                         self.outbox.lost(kid, service, log_head)
 
-    def _send_once(self) -> None:
-        """Try once to send the unsent events; raise ``LockedError`` if another process is sending."""
+    def _send_once(self, service: str) -> None:
+        """Send the unsent events and wait for *service* to decide; raise ``LockedError`` if another process is sending."""
         now = self.clock()
         with self._sending(now):
-            self._send_until(now, adopt=False)
+            progress = self._send_round(adopt=False)
+        self._keep_sending(progress, [service], now, adopt=False)
 
-    def _send_until(self, deadline: float, *, adopt: bool) -> tuple[list[int], dict[str, str]]:
+    def _keep_sending(
+        self,
+        progress: _SendAttemptResult,
+        awaited: Collection[str],
+        deadline: float,
+        *,
+        adopt: bool,
+    ) -> list[int]:
         """
-        Send the unsent events, retrying transient failures.
+        After a first round, collect the decisions of the *awaited* services, and retry failures until *deadline*.
 
-        Return the numbers of the events that reached the log and, for each service that could not be sent to,
-        the reason. The events that remain unsent are not returned, because an outbox may contain very many.
+        Return the numbers of the events that reached the log. The lock is free during every pause, so that other
+        workers can send to the services that answer.
         """
         settled: list[int] = []
         backoff = pauses(self.chance, self.longest_pause)
+        decision_deadline = progress.started + self.wait
+        while True:
+            settled += progress.settled
+            self._held = progress.held
+            if progress.settled:
+                backoff = pauses(self.chance, self.longest_pause)
+                decision_deadline = progress.started + self.wait
+            if not self._await_decision(progress, awaited, decision_deadline):
+                pause = max(next(backoff), progress.after)
+                if not progress.retry or self.clock() + pause > deadline:
+                    return settled
+                self.sleep(pause)
+            try:
+                with self._sending(max(deadline, decision_deadline)):
+                    progress = self._send_round(adopt=adopt)
+            except LockedError:
+                return settled
+
+    def _await_decision(
+        self, progress: _SendAttemptResult, awaited: Collection[str], deadline: float
+    ) -> bool:
+        """Return whether one of the *awaited* services decides its pending event before *deadline*."""
+        services = [service for service in progress.pending if service in awaited]
+        # If the door stops answering, the events are still pending.
+        with suppress(RetryError):
+            while services and self.clock() < deadline:
+                self.sleep(_DECISION_POLL_SECONDS)
+                for service in services:
+                    reply = self.door.receipt(progress.pending[service])
+                    if reply.in_log or not (reply.is_pending or reply.is_retryable):
+                        self.outbox._set_stalled(service, is_stalled=False)
+                        return True
+        return False
+
+    def _seconds_to_wait(self, service: str) -> int:
+        """Return how long other services' events wait for this one. Each has a share, so that all get their turn."""
+        if self.outbox._is_stalled(service):
+            return 0
+        return math.ceil(self.wait / len(SERVICES))
+
+    def _send_round(self, *, adopt: bool) -> _SendAttemptResult:
+        progress = _SendAttemptResult(self.clock())
+        synced: set[str] = set()
         self._unconfirmed_chains.clear()
         for item in self.outbox.stuck:
             # Releases up to 0.7.0 took a gateway's JSON for the door's rejection.
             if not is_problem(item.answer):
                 self.outbox.reopen(item.n)
-        while True:
-            progress = self._send_round(adopt=adopt)
-            settled += progress.settled
-            self._held = progress.held
-            if progress.settled:
-                backoff = pauses(self.chance, self.longest_pause)
-            pause = max(next(backoff), progress.after)
-            if not progress.retry or self.clock() + pause > deadline:
-                return settled, progress.held
-            self.sleep(pause)
-
-    def _send_round(self, *, adopt: bool) -> _SendAttemptResult:
-        progress = _SendAttemptResult()
-        synced: set[str] = set()
         if adopt:
             self._adopt_every_chain(progress)
         while run := self.outbox.next_run(progress.held, self.batch, kid=self.publisher.kid):
@@ -397,33 +443,51 @@ class PublisherClient:
                 if not run:
                     continue
                 versions = self._sign(run)
-                replies = self.door.send_all([version.jws for version in versions], wait=self.wait)
+                replies = self.door.send_all(
+                    [version.jws for version in versions], wait=self._seconds_to_wait(service)
+                )
                 self._apply_replies(progress, versions, replies)
             except DoorUnreachableError as error:
                 for waiting in self.outbox.services:
-                    progress.block_service(
-                        waiting,
-                        message_of(error),
-                        retry=not error.needs_attention,
-                        after=error.seconds,
-                    )
+                    progress.block_service(waiting, self._hold_for(error))
             except DoorBusyError as error:
-                progress.block_service(service, error.code, after=error.seconds)
+                progress.block_service(service, self._hold_for(error))
         for item in self.outbox.stuck:
-            progress.block_service(item.service, str((item.answer or {}).get("code")), retry=False)
+            progress.block_service(item.service, hold_of(item.answer or {}, retry=False))
         return progress
+
+    def _hold_for(self, error: DoorUnreachableError | DoorBusyError) -> Hold:
+        """Return what a failed request means for the unsent events."""
+        if isinstance(error, DoorUnreachableError):
+            message = message_of(error)
+            return Hold(
+                message, message, error._denied_code, not error.needs_attention, error.seconds
+            )
+        refusal = error._problem
+        if refusal is None:
+            return busy_hold(error.code, error.seconds)
+        if error.code == Code.SIGN_IN_REQUIRED:
+            refusal = self._find_wrong_origin() or refusal
+        retry = bool(refusal.get("retryable")) or not is_signer_fault(refusal)
+        return hold_of(refusal, retry=retry, after=error.seconds)
+
+    def _find_wrong_origin(self) -> dict[str, Any] | None:
+        """Return the refusal for a wrong origin, if any. A members-only site does not say why it denies a session."""
+        with suppress(RetryError):
+            origin = self.door.status().get("origin")
+            if origin not in (None, self.publisher.origin):
+                return problem(
+                    Code.AUDIENCE_WRONG, {"given": self.publisher.origin, "expected": origin}
+                )
+        return None
 
     def _adopt_every_chain(self, progress: _SendAttemptResult) -> None:
         """Continue from the log for every service, because one without unsent events would fork on its next."""
         for service in SERVICES:
             try:
                 self._sync_chain_with_log(progress, service, adopt=True)
-            except DoorUnreachableError as error:
-                progress.block_service(
-                    service, message_of(error), retry=not error.needs_attention, after=error.seconds
-                )
-            except DoorBusyError as error:
-                progress.block_service(service, error.code, after=error.seconds)
+            except (DoorUnreachableError, DoorBusyError) as error:
+                progress.block_service(service, self._hold_for(error))
 
     def _sign(self, run: list[Item]) -> list[Version]:
         """Sign a batch of events, and replace the stored checkpoint once one of them names it."""
@@ -476,15 +540,22 @@ class PublisherClient:
             {token for reply in replies for token in reply.document.get("arrival_receipts", ())}
         )
         progress.settled += [version.n for version, _ in entered]
+        service = versions[0].service
+        # A service that decided a part of the batch is only slow, and keeps its turn.
+        is_stalled = not entered and any(reply.is_pending for reply in replies)
+        self.outbox._set_stalled(service, is_stalled=is_stalled)
         for version, reply in zip(versions, replies, strict=True):
-            if reply.in_log:
-                continue
-            code = str(reply.document.get("code") or reply.outcome)
-            if reply.is_pending or reply.is_retryable or code in _CHAIN_CODES:
-                progress.block_service(version.service, code, after=reply.retry_after)
-            else:
-                self.outbox.stick(version.n, reply.document)
-                progress.block_service(version.service, code, retry=False)
+            if reply.is_pending:
+                if is_stalled:
+                    progress.pending.setdefault(service, version.hash)
+                    progress.block_service(service, replace(PENDING, after=reply.retry_after))
+            elif not reply.in_log:
+                retry = reply.is_retryable or reply.document.get("code") in _CHAIN_CODES
+                if not retry:
+                    self.outbox.stick(version.n, reply.document)
+                progress.block_service(
+                    service, hold_of(reply.document, retry=retry, after=reply.retry_after)
+                )
 
     def _receipt_if_key_ended(self, version: Version, reply: Reply) -> Reply:
         """Return the receipt of a logged event that the door turns away, such as its own key's replacement; otherwise return *reply*."""
@@ -520,6 +591,8 @@ class PublisherClient:
         kid = self.publisher.kid
         known, log_head = self.outbox.head(kid, service), self.door.head(kid, service)
         entered = self._signed_events_since_known_chain_head(known, log_head)
+        if entered:
+            self.outbox._set_stalled(service, is_stalled=False)
         if entered is not None:
             progress.settled += self.outbox.confirm(kid, service)
             for version in entered:

@@ -136,7 +136,7 @@ class PretendDoor(DoorClient):
         if known is not None:
             return known
         if payload["id"] in self.never:
-            return Reply(400, {**problem(Code.AUDIENCE_WRONG), "outcome": "answered"})
+            return Reply(400, {**problem(Code.ENVELOPE_INVALID), "outcome": "answered"})
         chain = self.chains.setdefault((parsed.kid, service), [])
         if payload["seq"] <= len(chain):
             return Reply(409, {**problem(Code.CHAIN_FORK), "outcome": "answered"})

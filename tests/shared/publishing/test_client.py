@@ -7,14 +7,16 @@ import unicodedata
 import uuid
 from datetime import date
 from decimal import Decimal
+from typing import get_args
 
 import pytest
+from pydantic import BaseModel
 
 import thidua
 from services.event_examples import example_events
 from tests.shared.exported_events import exported
 from tests.shared.publishing.pretend import SUBJECT
-from thidua.client._outgoing import Outgoing
+from thidua.client._outgoing import Outgoing, _given_fields
 from thidua.client.door_client import Reply
 from thidua.client.outbox import Outbox
 from thidua.contracts import CONTRACTS, upcast
@@ -40,6 +42,53 @@ def test_a_newer_model_sends_what_the_older_one_did_and_loses_nothing():
         assert sent == Outgoing.of(older.word(), SUBJECT, model, event_id=1)
         received = upcast(CONTRACTS[sent.type].data.model_validate_json(json.dumps(sent.data)))
         assert received.model_dump(warnings=False) == newest.model_dump(), wire_type
+
+
+def test_every_model_sends_what_was_added_to_a_default_and_omits_an_untouched_one():
+    models = [contract.data for contract in CONTRACTS.values()]
+    changed = set()
+    for kind in models:
+        fields = kind.model_fields
+        required = dict.fromkeys(name for name in fields if fields[name].is_required())
+        for name, field in fields.items():
+            models.extend(set(models_in(field.annotation)) - set(models))
+            model = kind.model_construct(**required)
+            default = getattr(model, name)
+            if isinstance(default, dict):
+                assert name not in _given_fields(model)
+                default["added"] = 1
+                assert _given_fields(model)[name] == {"added": 1}
+                changed.add(name)
+            else:
+                hash(default)  # Any other default is immutable.
+    assert changed >= {"figures", "yes", "invalid", "item"}
+
+
+def models_in(annotation):
+    if isinstance(annotation, type) and issubclass(annotation, BaseModel):
+        yield annotation
+    for argument in get_args(annotation):
+        yield from models_in(argument)
+
+
+def test_a_repeat_with_figures_that_were_not_sent_advises_a_correction():
+    client = thidua.testing.FakeClient()
+    event = report()
+    first = client.publish(event, SUBJECT, event_id=1)
+    assert client.publish(event, SUBJECT, event_id=1) == first
+    event.figures["a"] = Decimal(5)
+    with pytest.raises(thidua.IdUsedError, match="correction"):
+        client.publish(event, SUBJECT, event_id=1)
+    assert client.publish(event, SUBJECT, event_id=2, correction="Thiếu số liệu")
+    assert client.recorded[-1].data.figures == event.figures
+
+
+def test_a_recorded_event_stays_recorded_when_it_is_repeated_in_an_outage():
+    client = thidua.testing.FakeClient()
+    first = client.publish(report(), SUBJECT, event_id=1)
+    with client.outage():
+        assert client.publish(report(), SUBJECT, event_id=1) == first
+        assert client.flush() == []
 
 
 def test_a_programs_own_values_are_converted():

@@ -53,8 +53,8 @@ def test_a_byte_order_mark_as_windows_writes_it_is_no_fault(desk: Desk) -> None:
 def test_why_events_are_held_back_is_said_in_words(desk: Desk) -> None:
     desk.door.never = {"e-1"}
     told = desk.run("event", "send", desk.event())
-    words = CATALOGUE[Code.AUDIENCE_WRONG]
-    assert f"units: {words.title_vi} / {words.title_en} (AUDIENCE_WRONG)" in told.err
+    words = CATALOGUE[Code.ENVELOPE_INVALID]
+    assert f"units: {words.title_vi} / {words.title_en} (ENVELOPE_INVALID)" in told.err
 
 
 def test_an_unknown_receipt_is_told_in_sentences(desk: Desk) -> None:
