@@ -50,6 +50,10 @@ class NotAdmittedError(RejectError):
         self.event = event
 
 
+class UnverifiedError(NotAdmittedError):
+    """The rejection of a token that no active key is known to have signed."""
+
+
 class AuthenticatedEvent(NamedTuple):
     """An authenticated event, with the fields needed to add it to a service's inbox (its queue of undecided events)."""
 
@@ -95,7 +99,8 @@ def parse_token(token: bytes | str, *, allow_trial: bool = False) -> ParsedJws:
     try:
         return parse_jws(token)
     except MalformedError as error:
-        raise _malformed_error(error) from None
+        malformed = _malformed_error(error)
+        raise UnverifiedError(malformed.code, malformed.facts) from None
 
 
 def for_dry_run(event: AuthenticatedEvent) -> AuthenticatedEvent:
@@ -151,10 +156,10 @@ def authenticate_events(
 def _verify_signature(jws: ParsedJws, key: Key | None) -> Key:
     """Verify that *key* is active and that it signed *jws*, then return the key."""
     if key is None:
-        raise NotAdmittedError(Code.KEY_UNKNOWN, {"kid": jws.kid}, event=jws.hash)
+        raise UnverifiedError(Code.KEY_UNKNOWN, {"kid": jws.kid}, event=jws.hash)
     if key.status != "active":
         code = Code.INVITATION_ENDED if key.use == "accept" else Code.KEY_EXPIRED
-        raise NotAdmittedError(code, {"kid": jws.kid, "status": key.status}, event=jws.hash)
+        raise UnverifiedError(code, {"kid": jws.kid, "status": key.status}, event=jws.hash)
     try:
         jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
     except SignatureError as error:
@@ -164,13 +169,13 @@ def _verify_signature(jws: ParsedJws, key: Key | None) -> Key:
             "expected": error.expected,
             "path": "signature",
         }
-        raise NotAdmittedError(Code.SIGNATURE_INVALID, facts, event=jws.hash) from None
+        raise UnverifiedError(Code.SIGNATURE_INVALID, facts, event=jws.hash) from None
     return key
 
 
 def _authorize_event(jws: ParsedJws, token: bytes, key: Key, origin: str) -> AuthenticatedEvent:
     """Check that the event is addressed to this log and that the key's owner may send it, then return the event."""
-    envelope = _parse_envelope(jws)
+    envelope = parse_envelope(jws)
     if envelope.aud != origin:
         facts: dict[str, object] = {"given": envelope.aud, "expected": origin, "path": "/aud"}
         raise NotAdmittedError(Code.AUDIENCE_WRONG, facts, event=jws.hash)
@@ -282,7 +287,7 @@ def sandbox_arrival_ms(
         raise NotAdmittedError(Code.REQUEST_INVALID, facts, event=event.hash) from None
 
 
-def _parse_envelope(jws: ParsedJws) -> Envelope:
+def parse_envelope(jws: ParsedJws) -> Envelope:
     try:
         document = parse_payload(jws.payload)
     except MalformedError as error:

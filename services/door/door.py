@@ -25,6 +25,7 @@ from services.door.admission import (
     parse_token,
     sandbox_arrival_ms,
 )
+from services.door.event_lines import AdmissionLines
 from services.door.limits import ClientAuthentication, ClientCredentials, RateLimiter
 from services.door.log_reader import LogReader
 from services.door.metrics import DoorMetrics
@@ -92,6 +93,7 @@ class Door:
         self.most_waiting = most_waiting
         self.metrics = metrics or DoorMetrics()
         self.tracing = tracing
+        self.lines = AdmissionLines()
 
     def cached_key_directory(self) -> KeyDirectory:
         """Return the registered signing keys, as far as this replica has read the log."""
@@ -207,6 +209,7 @@ class Door:
             item for place, item in zip(places, events, strict=True) if isinstance(place, str)
         ]
         self.metrics.count_accepted([event.service for event, _ in stored])
+        self.lines.admitted(event for event, _ in stored)
         self.outcomes.mark_pending(
             (event.hash, rx_ms if self.sandbox else admitted.arrivals[event.service])
             for event, rx_ms in stored
@@ -268,6 +271,7 @@ class Door:
             await self.authenticate_with_client(tokens, client, arrival)
         ):
             if isinstance(checked, NotAdmittedError):
+                self.lines.rejected(tokens[index], checked)
                 results[index] = self._reject_event(checked)
             else:
                 sent[index] = checked
@@ -285,6 +289,7 @@ class Door:
                 errors = await self.store_in_inboxes(traced)
             for index, error in zip(new_events, errors or (), strict=True):
                 if error is not None:
+                    self.lines.rejected(tokens[index], error)
                     results[index] = self._reject_event(error)
                     del sent[index]
         arrivals: dict[str, int | None] = {}

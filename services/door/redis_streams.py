@@ -194,6 +194,7 @@ class PublisherStreams:
                 rx_ms = self._door.sandbox_arrival_time(event)
             except NotAdmittedError as error:
                 self._door.metrics.count_rejected(error.code)
+                self._door.lines.rejected(token, error)
                 batch.answers.append(_rejection_response(publisher, error))
                 continue
             entry = (await self._door.log_reader.find_logged_events([event])).get(event.hash)

@@ -61,6 +61,7 @@ from thidua.refusals import problem
 from thidua.refusals.fact_steps import Phrase
 from thidua.service._arrival_order import ArrivalOrder
 from thidua.service._committing_log import CommittingLog
+from thidua.service._event_lines import DecisionLines
 from thidua.service.metrics import DecidingMetrics
 from thidua.service.recall import HistoryLoader, _retry_if_archive_unreachable
 from thidua.service.tracing import BatchSpans
@@ -114,6 +115,7 @@ class DecisionLoop(Generic[S]):
         self.sandbox = sandbox
         self.metrics = metrics or DecidingMetrics()
         self.tracing = tracing
+        self._lines = DecisionLines()
         self.state: ServiceState[S] = ServiceState(judge)
         self.decider = BatchDecider(self.state, signer)
         self._history = None
@@ -275,6 +277,7 @@ class DecisionLoop(Generic[S]):
                     if response.code and response.trial is None
                 ]
             )
+            self._lines.write(chunk, batch, answer.first)
             await self._apply_appended_batch(batch, answer.first)
         return chunk, answer
 
