@@ -52,7 +52,8 @@ help:
 	@echo "make test-containers  the tests that use a shared Redis or PostgreSQL, on testcontainers; needs a Docker engine"
 	@echo "make test-deploy      the Compose stack; needs a Docker engine (ARGS=--short)"
 	@echo "make check            lint, type checks and import rules"
-	@echo "make check-scripts    lint the scripts, also against the supported browsers (part of test-system; needs npm)"
+	@echo "make check-scripts    lint the scripts, also against the supported browsers (part of test-system; needs npm and ShellCheck)"
+	@echo "make fix-scripts      format the JavaScript files that were added since release 0.9.0"
 	@echo "make fix              format the code and apply automatic lint fixes"
 	@echo "make coverage         the tests of make test-all with a branch coverage report"
 	@echo "make bench            benchmarks (ARGS=--short; docs/performance.md lists the other options)"
@@ -147,6 +148,7 @@ check: $(STAMP)
 	@PYTHONPATH=.:shared $(BIN)/lint-imports
 
 ESLINT := $(VENV)/eslint
+PRETTIER := $(ESLINT)/node_modules/.bin/prettier --print-width 120 --log-level warn
 $(ESLINT)/.installed: $(wildcard requirements/eslint/*)
 	@$(call require,npm,npm)
 	@mkdir -p $(ESLINT) && cp $^ $(ESLINT)
@@ -156,6 +158,13 @@ $(ESLINT)/.installed: $(wildcard requirements/eslint/*)
 check-scripts: $(ESLINT)/.installed
 	@$(ESLINT)/node_modules/.bin/eslint --config $(ESLINT)/eslint.config.mjs --max-warnings 0 \
 	  "{deploy,docs,examples,requirements,services,shared,tests}/**/*.{js,cjs,mjs}"
+	@$(call require,shellcheck,shellcheck)
+	@scripts=$$(.ci/new-scripts shell) && shellcheck --external-sources $$scripts
+	@scripts=$$(.ci/new-scripts javascript) && $(PRETTIER) --check $$scripts
+
+.PHONY: fix-scripts
+fix-scripts: $(ESLINT)/.installed
+	@scripts=$$(.ci/new-scripts javascript) && $(PRETTIER) --write $$scripts
 
 fix: $(STAMP)
 	@$(BIN)/ruff check --fix-only .
