@@ -138,3 +138,9 @@ def test_a_file_beyond_the_limits_or_without_one_checkpoint_gives_no_conclusion(
 def test_a_picture_that_an_office_added_does_not_hide_the_checkpoint(archive, ranking):
     [paper] = read_papers([with_part(ranking[0], "seal", "word/media/seal.emf", b"\1\0\0\0")])
     assert paper.checkpoint.root == archive.checkpoint.root
+
+
+def test_a_paper_moved_to_another_year_is_still_compared(archive, ranking):
+    body = unpacked(ranking[0].read_bytes())[BODY].replace(b"2020", b"2021")
+    result = run(archive, "--json", "--paper", with_part(ranking[0], "year", BODY, body))
+    assert json.loads(result.stdout)["papers"][0]["comparison"] == "different"

@@ -14,7 +14,7 @@ from services.portal.features.documents.catalogue import (
     build_document,
 )
 from services.portal.features.documents.files import file_extensions, render_file
-from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.projections.year.cycles import Cycle, all_cycles
 from services.tools.auditing.paper_blanks import BlankSearch
 from thidua.audit._inspection import RebuiltPaper
 from thidua.audit._paper_files import read_content
@@ -55,6 +55,13 @@ class PaperFinder:
 
     def find(self, content: Content) -> RebuiltPaper | None:
         """Return the document that equals *content*, or else the one that differs least from it, if any resembles it."""
+        text = " ".join(line.text for line in content.lines)
+        cycles = all_cycles(self._read)
+        named = [cycle for cycle in cycles if str(cycle.year) in text]
+        # The year itself may be what was changed.
+        return self._find_among(content, named) or self._find_among(content, cycles)
+
+    def _find_among(self, content: Content, cycles: Sequence[Cycle]) -> RebuiltPaper | None:
         pairs = _word_pairs([line.text for line in content.lines])
 
         def resemblance(candidate: _Candidate) -> float:
@@ -64,7 +71,9 @@ class PaperFinder:
             of_both = shared / len(pairs | candidate.word_pairs)
             return (of_outline + of_both) / 2
 
-        ranked = sorted(self._candidates(content), key=resemblance, reverse=True)[:_MAX_RENDERED]
+        ranked = sorted(self._candidates(content, cycles), key=resemblance, reverse=True)[
+            :_MAX_RENDERED
+        ]
         nearest = []
         for candidate in ranked:
             if resemblance(candidate) < max(_MIN_RESEMBLANCE, resemblance(ranked[0]) * _NEARLY):
@@ -93,11 +102,8 @@ class PaperFinder:
         blanks, differences = search.compare()
         return rebuilt._replace(blanks=blanks, differences=differences)
 
-    def _candidates(self, content: Content) -> Iterator[_Candidate]:
-        text = " ".join(line.text for line in content.lines)
-        cycles = all_cycles(self._read)
-        named = [cycle for cycle in cycles if str(cycle.year) in text]
-        for cycle in named or cycles:
+    def _candidates(self, content: Content, cycles: Sequence[Cycle]) -> Iterator[_Candidate]:
+        for cycle in cycles:
             if cycle.cycle not in self._by_cycle:
                 self._by_cycle[cycle.cycle] = list(self._build_documents(cycle.cycle))
             for candidate in self._by_cycle[cycle.cycle]:
