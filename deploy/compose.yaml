@@ -1,4 +1,4 @@
-# The whole stack on one machine. Start it with `docker compose up` or `deploy/up`; docs/settings.md describes each setting.
+# The whole stack on one machine. Start it with `make up` or `docker compose up` at the repository's root; docs/settings.md describes each setting.
 # Only the site, the door and the voting page are published, and only on the loopback address. With the `tls` profile,
 # only the proxy is published.
 name: thidua
@@ -222,6 +222,8 @@ services:
       <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_init
       THIDUA_INSIDE_COMPOSE: "true"
+      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
+      COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
       THIDUA_AUTHORITY: ${THIDUA_AUTHORITY:-}
       THIDUA_AUTHORITY_NAME: ${THIDUA_AUTHORITY_NAME:-}
       THIDUA_AUTHORITY_NAME_EN: ${THIDUA_AUTHORITY_NAME_EN:-}
@@ -478,7 +480,7 @@ services:
       start_period: *patience
       start_interval: 1s
 
-  # Run by deploy/up with the `tls` profile: creates a self-signed certificate if there is none.
+  # Runs before the proxy starts: creates a self-signed certificate if there is none.
   certificate:
     <<: *guarded
     profiles: [provision]
@@ -504,7 +506,8 @@ services:
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE]
     # The stores wait for this container, so they never start on the volumes of another installation.
-    entrypoint: [/deploy/check-keys, /archive, /secrets, python, -m, services]
+    entrypoint:
+      [/deploy/check-project, "${COMPOSE_PROJECT_NAME:-}", "${THIDUA_ENV_FILE:-}", /deploy/check-keys, /archive, /secrets, python, -m, services]
     command: [provision, /secrets, --check, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
     environment:
       THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}

@@ -288,7 +288,7 @@ def test_every_variable_of_the_compose_file_is_in_the_example_and_a_default_is_t
     text = (DEPLOY / "compose.yaml").read_text(encoding="utf-8")
     example = variables()
     used = re.findall(r"\$\{([A-Z_]+)(?::([-?])([^}]*))?\}", text)
-    assert {name for name, _, _ in used} == example.keys()
+    assert {name for name, _, _ in used} == {*example, "COMPOSE_PROJECT_NAME", "THIDUA_ENV_FILE"}
     for name, kind, default in used:
         assert kind, f"{name} neither has a default nor is required"
         if kind == "-" and default:

@@ -1,0 +1,2 @@
+# THIDUA_HOSTS is empty, so nothing changes.
+services: {}

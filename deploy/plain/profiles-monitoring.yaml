@@ -1,0 +1,3 @@
+# Prometheus runs too.
+services:
+  prometheus: {profiles: !reset []}

@@ -1,0 +1,2 @@
+# COMPOSE_PROFILES is empty, so nothing changes.
+services: {}

@@ -1,0 +1,2 @@
+# THIDUA_ENV_FILE is empty, so nothing changes.
+services: {}
