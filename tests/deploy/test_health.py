@@ -319,3 +319,22 @@ def test_in_one_language_a_stopped_system_takes_one_line(language: Language) -> 
     assert told.output == language.choose(
         f"KHÔNG CHẠY: {url} không trả lời\n", f"NOT RUNNING: no answer from {url}\n"
     )
+
+
+def test_the_vietnamese_status_has_vietnamese_reasons_and_local_times() -> None:
+    unready = {
+        "units": (False, "position=3 offset=0-0 the gate is closed"),
+        "notifications": (False, "position=3 catch-up fails"),
+    }
+    door = {**(WELL.door or {}), "clock": "2026-11-24T19:00:00.000Z"}
+    snapshot = replace(WELL, ready={**WELL.ready, **unready}, door=door)
+    report = join("\n", format_report(assess_health(snapshot, snapshot, frozenset())))
+    vietnamese = in_language(report, Language.VI)
+    for released, translated in (
+        ("the gate is closed", "cổng ghi đóng"),
+        ("catch-up fails", "tác vụ catch-up bị lỗi"),
+        ("2026-11-24T19:00:00.000Z", "02:00 25/11/2026"),
+    ):
+        assert released in report
+        assert released not in vietnamese
+        assert translated in vietnamese

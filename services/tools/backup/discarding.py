@@ -45,8 +45,10 @@ class LogNotDiscardableError(RejectError):
     """An error raised when a production log cannot be deleted, because it has been used since it was initialised."""
 
     remedy = both(
-        "Sổ thật đã có lời của người khác thì giữ mãi; sổ mới lập trên máy khác.",
-        "A production log with events from others is permanent; initialise a new log on another machine.",
+        "Sổ thật đã nhận sự kiện, kể cả khóa của người dùng đầu tiên, thì được giữ vĩnh viễn. Muốn lập sổ khác trên máy này, "
+        "xem docs/vi/trien-khai.md, mục Tập trên cùng máy; với thidua serve, chọn --data và --port khác.",
+        "A real log is permanent once it has received an event, even its first user's key. For another log on this machine, "
+        "see docs/deployment.md, A second installation; with thidua serve, choose another --data and --port.",
     )
 
     def __init__(self, origin: str, what: str) -> None:

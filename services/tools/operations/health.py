@@ -17,6 +17,7 @@ from services.tools.operations.backup_marker import BackupMarker
 from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.key_changes import recent_key_changes
 from services.tools.operations.problems import Kind, Problem
+from services.tools.operations.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import Language, both, concat, fill, in_language, join
 from thidua.service._optional_settings import FEATURES
@@ -333,7 +334,7 @@ def _process_status(name: str, now: HealthSnapshot, expected: frozenset[str]) ->
     if name not in now.ready:
         return Process(name, "down" if name in expected else "unseen")
     is_ready, status_text = now.ready[name]
-    return Process(name, "ready" if is_ready else "not ready", status_text)
+    return Process(name, "ready" if is_ready else "not ready", with_vietnamese(status_text))
 
 
 def _process_problem(process: Process, snapshot: HealthSnapshot) -> Problem:
@@ -490,7 +491,7 @@ def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> Iterat
         return
     if gate is None and archive.get("is_open") is not False:
         return
-    reason = archive.get("reason") or both(
+    reason = with_vietnamese(archive.get("reason") or "") or both(
         "lý do ở", "see the archive for the reason", vi_alone="xem lý do ở archive"
     )
     yield Problem("gate", both("cổng ghi đóng", "the gate is closed"), detail=reason)

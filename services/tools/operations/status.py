@@ -19,6 +19,7 @@ from pydantic import TypeAdapter
 from pydantic_settings import BaseSettings, SettingsConfigDict
 
 from services.access.mode import LABELS
+from services.tools.operations.awaited_setup import NOT_SET_UP, is_setup_awaited
 from services.tools.operations.backup_marker import read_marker
 from services.tools.operations.entry_points import (
     DEFAULT_DOMAIN,
@@ -40,12 +41,13 @@ from services.tools.operations.health import (
     assess_health,
 )
 from services.tools.operations.parked import fetch_parked_entries, read_parked_entries
+from services.tools.operations.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation
-from thidua._language import Language, both, concat, labelled
+from thidua._language import Language, Message, both, concat, join, labelled
 from thidua.cli._help import command_help
 from thidua.cli._terminal import chosen_language, echo
 from thidua.cli.answers import AsJson, Exit, note, show
-from thidua.clock import WallClock, parse_instant, to_ms
+from thidua.clock import LOCAL, WallClock, parse_instant, to_ms
 from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
@@ -223,16 +225,19 @@ def format_report(report: HealthReport) -> Iterator[str]:
         "down": both("không trả lời", "does not answer"),
     }
     for process in report.processes:
-        yield concat(f"{process.name:<10} ", states[process.state], f"  {process.words}".rstrip())
+        yield f"{process.name:<10} " + join(
+            "  ", filter(None, (states[process.state], process.words))
+        )
     yield ""
     gate = {"open": both("mở", "open"), "closed": both("đóng", "closed")}.get(
         report.gate or "", "?"
     )
-    reason = f": {report.gate_reason}" if report.gate_reason else ""
+    if report.gate_reason:
+        gate = concat(gate, ": ", with_vietnamese(report.gate_reason))
     yield labelled(both("quyền xem", "access"), 30, LABELS[report.access] if report.access else "?")
-    yield labelled(both("sự kiện cuối", "last event"), 30, report.last_event or "?")
+    yield labelled(both("sự kiện cuối", "last event"), 30, _format_time(report.last_event))
     yield labelled(both("vị trí", "position"), 30, _format_optional(report.position))
-    yield labelled(both("cổng ghi", "gate"), 30, gate, reason)
+    yield labelled(both("cổng ghi", "gate"), 30, gate)
     yield labelled(both("đã niêm", "sealed"), 30, _format_optional(report.sealed))
     yield labelled(
         both("điểm chốt", "commit point"), 30, _describe_commit_point(report.commit_point)
@@ -321,6 +326,10 @@ def status(
     language = None if as_json else chosen_language()
     watch = replace(watch, marker=backup_marker, language=language)
     before = watch.take_snapshot()
+    if inside and "door" not in before.ready and is_setup_awaited():
+        report = replace(assess_health(before, before, expected), problems=(NOT_SET_UP,))
+        show(report.to_json_dict(), report.needs, as_json=as_json)
+        raise typer.Exit(Exit.FAILED)
     if language and not before.ready:
         echo(_describe_silence(watch.addresses[PAGES], is_default=not (inside or at)))
         raise typer.Exit(Exit.FAILED)
@@ -528,7 +537,10 @@ def _describe_backup(backup: Backup | None) -> str:
         "fails": both("HỎNG", "FAILS"),
     }
     return concat(
-        f"  {backup.folder} @ {backup.position}  ", labels[backup.proof], f" {backup.proved}"
+        f"  {backup.folder} @ {backup.position}  ",
+        labels[backup.proof],
+        " ",
+        _format_time(backup.proved),
     )
 
 
@@ -543,6 +555,17 @@ def _describe_commit_point(commit_point: CommitPointStatus | None) -> str:
         if commit_point.state == "failing"
         else reached
     )
+
+
+def _format_time(instant: str | None) -> str:
+    """Give a time as the warnings do, in Vietnam's zone, if a language is chosen. Scripts read the other form."""
+    if not instant:
+        return "?"
+    try:
+        local = f"{parse_instant(instant).astimezone(LOCAL):%H:%M %d/%m/%Y}"
+    except ValueError:
+        return instant
+    return Message(instant, vi=local, en=local)
 
 
 def _format_optional(value: int | None) -> str:

@@ -91,6 +91,23 @@ class PagesUnavailableError(RetryError):
         super().__init__(f"{url}: " + both("không trả lời", "does not answer"))
 
 
+class FormUnreachableError(RejectError):
+    """The TLS proxy starts only once the log exists, and closes the port on which the form would wait."""
+
+    remedy = both(
+        "Hãy ghi THIDUA_AUTHORITY_NAME vào deploy/.env, hoặc bỏ tls khỏi COMPOSE_PROFILES đến khi cài đặt xong; rồi chạy make up.",
+        "In deploy/.env, set THIDUA_AUTHORITY_NAME, or leave tls out of COMPOSE_PROFILES until the log is set up; then run make up.",
+    )
+
+    def __init__(self) -> None:
+        super().__init__(
+            both(
+                "không mở được biểu mẫu cài đặt khi đã bật HTTPS; chưa khởi tạo sổ",
+                "the set-up form cannot be opened while HTTPS is on; no log was initialised",
+            )
+        )
+
+
 def setup_link_lines(site: str, link: InvitationLink) -> Iterator[str]:
     """Yield the console message that announces the set-up link."""
     yield (
@@ -160,6 +177,7 @@ def set_up(
             envvar=ACCESS,
         ),
     ] = "",
+    profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
 ) -> None:
     """
     Initialise a log from a form in the browser, then exit.
@@ -191,17 +209,19 @@ def set_up(
             founded_at=founded_at,
             once=True,
         )
-        echo("\n".join(prepare_paper_record(home)))
+        echo(join("\n", prepare_paper_record(home)))
         return
     check_commit_point_unused(settings.commit_point_address)
     check_identity(given)
+    if "tls" in profiles.split(","):
+        raise FormUnreachableError
     link = InvitationLink()
     message = join("\n", setup_link_lines(public_url, link))
     identity = ask_in_browser((host, port), link, given, lambda: echo(message))
     store_mode(home, parse_mode(identity[ACCESS]) or "members")
     initialise_log(home, redis_url, given | identity, link)
     echo(concat(f"{settings.origin}: ", both("đã khởi tạo", "initialised")))
-    echo("\n".join(prepare_paper_record(home)))
+    echo(join("\n", prepare_paper_record(home)))
 
 
 @command_help(
@@ -275,21 +295,25 @@ def invite(
         publisher.heads["units"] = door.head(publisher.kid, "units")
         if confirm is not None:
             key, older = _key_with_check_code(invitations, publisher.origin, confirm)
-            _publish(door, publisher, key)
+            publish_registry_event(door, publisher, key)
             echo(concat(f"{key.kid}: ", both("đã có hiệu lực", "is now valid")))
             # The pages leave out only the first root key.
             older = [kid for kid in older if kid != publisher.kid]
             revoke = revoke or [kid for kid in older if _offer_to_revoke(kid)]
         for kid in revoke or ():
-            _publish(door, publisher, KeyRevoked(kid=kid, reason=_REPLACED))
+            publish_registry_event(door, publisher, KeyRevoked(kid=kid, reason=_REPLACED))
             echo(concat(f"{kid}: ", both("đã thu hồi", "is revoked")))
         if confirm is not None or revoke:
             return
         for invitation in invitations:
             if (invitation["status"], invitation["issued_with"]) == ("open", publisher.kid):
-                _publish(door, publisher, InvitationRevoked(invitation=invitation["kid"]))
+                publish_registry_event(
+                    door, publisher, InvitationRevoked(invitation=invitation["kid"])
+                )
         link = InvitationLink()
-        _publish(door, publisher, link.to_invitation_event(publisher.origin, authority))
+        publish_registry_event(
+            door, publisher, link.to_invitation_event(publisher.origin, authority)
+        )
     note(both("Dùng một lần, trong 7 ngày.", "It works once, within 7 days."))
     echo(link.url(public_url))
 
@@ -351,7 +375,8 @@ def _key_with_check_code(
     raise InvitationRefusedError(message)
 
 
-def _publish(door: DoorClient, publisher: Publisher, data: EventData) -> None:
+def publish_registry_event(door: DoorClient, publisher: Publisher, data: EventData) -> None:
+    """Publish an event in the registry of the publisher's authority; raise ``InvitationRefusedError`` unless it is recorded."""
     status = door.status()
     now = parse_instant(status["clock"]) if status.get("sandbox") else None
     authority = publisher.source.rpartition("/")[2]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import secrets
 import socket
 import threading
@@ -15,11 +16,19 @@ import uvicorn
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from pydantic import BaseModel, Field, ValidationError
 from starlette.applications import Starlette
-from starlette.responses import HTMLResponse, JSONResponse, RedirectResponse, Response
+from starlette.responses import (
+    HTMLResponse,
+    JSONResponse,
+    PlainTextResponse,
+    RedirectResponse,
+    Response,
+)
 from starlette.routing import Route
 
 from services.access.mode import ACCESS, Mode
 from services.portal.core import rendering
+from services.tools.operations.awaited_setup import NOT_SET_UP, SHOW_LINK
+from services.tools.operations.suggestions import Installation
 from services.tools.setup.identity import (
     AUTHORITY,
     NAME,
@@ -29,6 +38,7 @@ from services.tools.setup.identity import (
     complete_identity,
 )
 from services.tools.setup.link import JOIN_PATH, SETUP_PATH
+from thidua._language import Language, in_language
 from thidua._release import development_warning
 from thidua.contracts.units import RecordingOfficeNamed
 
@@ -112,6 +122,14 @@ def setup_app(
         loader=FileSystemLoader(_HERE), autoescape=True, undefined=StrictUndefined
     )
     is_sandbox = given.get(ORIGIN, "").startswith("sandbox/")
+    is_compose = Installation.from_environment(os.environ).is_compose  # noqa: TID251 - describes this process
+
+    def show_first_page(request: Request) -> Response:
+        if not is_compose or identity.done():
+            return RedirectResponse(request.url.path.rstrip("/") + SETUP_PATH)
+        lines = [in_language(NOT_SET_UP.summary, language) for language in Language]
+        text = "\n".join([*lines, "", f"    {SHOW_LINK}", ""])
+        return PlainTextResponse(text, HTTPStatus.SERVICE_UNAVAILABLE)
 
     def show(request: Request) -> Response:
         is_english, nonce = request.url.path.startswith("/en/"), secrets.token_hex(16)
@@ -121,6 +139,9 @@ def setup_app(
             stylesheet=_STYLESHEET.read_text(encoding="utf-8"),
             asks_code=AUTHORITY not in given,
             asks_access=ACCESS not in given,
+            is_sandbox=is_sandbox,
+            is_compose=is_compose,
+            link_command=SHOW_LINK,
             setup_path=SETUP_PATH,
             development_warning=None if is_sandbox else development_warning(),
         )
@@ -159,6 +180,6 @@ def setup_app(
             Route(SETUP_PATH, show),
             Route(f"/en{SETUP_PATH}", show),
             Route(SETUP_PATH, submit, methods=["POST"]),
-            Route("/", lambda _: RedirectResponse(SETUP_PATH)),
+            *(Route(path, show_first_page) for path in ("/", "/en", "/en/")),
         ]
     )

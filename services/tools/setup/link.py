@@ -47,13 +47,15 @@ class InvitationLink:
 
     def to_invitation_event(self, origin: str, authority: str) -> InvitationIssued:
         """Return the event data that invites a member of *authority*'s staff."""
-        key, kid = (
-            SigningKey(Algorithm.ES256, self._private),
-            f"{authority}/moi-{self.public_reference}",
-        )
+        return self.to_invitation_for(origin, f"/authorities/{authority}")
+
+    def to_invitation_for(self, origin: str, owner: str) -> InvitationIssued:
+        """Return the event data that invites somebody to sign for *owner*, such as ``/units/LCA``."""
+        key = SigningKey(Algorithm.ES256, self._private)
+        kid = f"{owner.rpartition('/')[2]}/moi-{self.public_reference}"
         return InvitationIssued(
             kid=kid,
-            owner=f"/authorities/{authority}",
+            owner=owner,
             alg="ES256",
             spki=key.verifying_key.spki,
             proof=possession_proof(key, origin, kid),

@@ -98,3 +98,32 @@ def test_a_public_address_without_a_certificate_is_for_the_operators_own_proxy()
         8080,
         "https://thidua.test",
     )
+
+
+async def fetch(path, given, link):
+    transport = httpx.ASGITransport(setup_app(link, given, Future()))
+    async with httpx.AsyncClient(transport=transport, base_url="http://setup") as client:
+        return await client.get(path)
+
+
+@pytest.mark.parametrize(
+    ("compose", "practice"), [("", "--origin sandbox/"), ("true", "=sandbox/")]
+)
+async def test_the_form_says_which_kind_of_log_it_founds(monkeypatch, compose, practice):
+    monkeypatch.setenv("THIDUA_INSIDE_COMPOSE", compose)
+    real = await fetch("/en/cai-dat", {}, InvitationLink())
+    sandbox = await fetch("/en/cai-dat", {ORIGIN: "sandbox/thu/p0"}, InvitationLink())
+    assert "a real log, which is permanent" in real.text
+    assert practice in real.text
+    assert "founds a sandbox" in sandbox.text
+    assert "is permanent" not in sandbox.text
+
+
+async def test_the_first_page_under_compose_names_the_command_but_not_the_link(monkeypatch):
+    monkeypatch.setenv("THIDUA_INSIDE_COMPOSE", "true")
+    link = InvitationLink()
+    page = await fetch("/", {}, link)
+    assert page.status_code == 503
+    assert "compose logs init" in page.text
+    assert link.secret not in page.text
+    assert link.public_reference not in page.text
