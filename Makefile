@@ -38,6 +38,7 @@ require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: a
 help:
 	@echo "make demo             play the example year and serve it on http://127.0.0.1:8080"
 	@echo "make run              run the whole system on this machine, with its data in thidua-data/"
+	@echo "deploy/example        play the example year on a Docker Compose stack of its own (--remove deletes it)"
 	@echo "make up               start the Docker Compose stack in deploy/"
 	@echo "make status           check the stack's health (exit 0 if healthy)"
 	@echo "make down             stop the stack"

@@ -38,7 +38,7 @@ SHOWN: Final = 5
 def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language) -> str:
     """Describe the year's results in a few lines, with the names that the scenario gives to units and titles."""
     t = language.choose
-    names = _names_in(year, language)
+    names = names_in(year, language)
 
     def named(*codes: str | None) -> str:
         return ", ".join(names.get(code, code) for code in codes if code) or "–"
@@ -83,7 +83,8 @@ def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language
     return "\n".join(lines)
 
 
-def _names_in(year: Scenario, language: Language) -> dict[str, str]:
+def names_in(year: Scenario, language: Language) -> dict[str, str]:
+    """Return the names that a scenario gives to its units and titles, by code."""
     names = {}
     for line in year.lines:
         if line.type in wire_names(UnitRegisteredV2):

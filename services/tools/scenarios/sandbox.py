@@ -156,7 +156,7 @@ class Sandbox:
 
     def entries(self) -> list[Entry]:
         """Return all entries of the log."""
-        return asyncio.run(_read_entries(self.system.redis_url))
+        return asyncio.run(read_entries(self.system.redis_url))
 
 
 @contextmanager
@@ -223,7 +223,7 @@ def plan_sandbox_log(scenario: Scenario, folder: Path) -> Founding:
     return replace(founding, judges=setup.judge_version or founding.judges)
 
 
-async def _read_entries(redis_url: str) -> list[Entry]:
+async def read_entries(redis_url: str) -> list[Entry]:
     client = new_client(redis_url)
     try:
         log = RedisLog(client, Names())
