@@ -88,7 +88,7 @@ def _replace_passwords(stack: Stack, names: list[str]) -> None:
     stack.compose("down")
     stack.as_root(f"cd secrets && rm {' '.join(names)}")
     if "postgres_password" in names:
-        run_block(stack, "docker volume rm thidua_postgres")
+        run_block(stack, "deploy/admin delete-volumes postgres")
     stack.up()
     kept = before & set(stack.as_root(digests).splitlines())
     require(not kept, kept)

@@ -38,11 +38,12 @@ BLOCK: Final = re.compile(
     r"^(?:<!-- not run in the test: (?P<why>[^\n]*) -->\n)?```(?P<language>\w*)\n(?P<text>.*?)^```",
     re.MULTILINE | re.DOTALL,
 )
-RESETTING_DATABASE: Final = ("make down", "docker volume rm thidua_postgres-17-data")
+RESETTING_DATABASE: Final = ("make down", "deploy/admin delete-volumes postgres-17-data")
 NOT_RUN: Final = {
     "make down": "in the table of commands: what follows needs the stack; it is run with the lost database",
     "docker compose up": "it does not end; tests/deploy/fresh_clone.py runs it",
-    "docker volume rm thidua_postgres-17-data": "it needs a stopped stack; it is run with the lost database",
+    "deploy/admin delete-volumes postgres-17-data": "it needs a stopped stack; it is run with the lost database",
+    "deploy/admin delete-volumes redis-data archive postgres-17-data evidence --yes": "it deletes the log; tests/deploy/not_root.py runs it",
     "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
     "make -C ~/thidua server": "it is for thidua serve",
     "thidua log authority-keys": "a command's name",
@@ -133,8 +134,6 @@ def type_in(stack: Stack, scratch: Path, text: str) -> str:
 
 def _adapt_to_stack(stack: Stack, scratch: Path, text: str) -> str:
     for pattern, here in (
-        (r"\bthidua_(?=[a-z])", f"{stack.project}_"),
-        (r"\bthidua-archive-1\b", f"{stack.project}-archive-1"),
         (r"\bthidua status\b", lambda found: f"{found[0]} {_at(stack)}"),
         (r"\bthidua parked list\b", f"thidua parked list --reporting {stack.pages_url}"),
         (r"http://127\.0\.0\.1:8081", stack.door_url),

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from tests.deploy.stack import Stack
     from tests.deploy.steps import Steps
 
+PASSPHRASE: Final = "seven words that nobody would ever guess"
 NEW_CERTIFICATE: Final = (
     "openssl req -x509 -newkey rsa:2048 -noenc -days 90 -subj /CN=localhost "
     "-addext subjectAltName=DNS:localhost -keyout private.pem -out chain.pem"
@@ -40,12 +41,21 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         old.register_unit("DVA")
     with steps.step("the manual: a backup and a copy of the keys"):
         entries = old.entries()
-        old.run(find_command("copy-keys /keys/khoa"))
+        for line in find_command("copy-keys /keys/khoa").splitlines():
+            old.run(f"{line} <<< '{PASSPHRASE}\n{PASSPHRASE}'")
         old.run(find_command("deploy/admin backup /backups/"))
     with steps.step("the manual: restored on a new machine") as notes:
+        old.run("make down")
+        old.run(find_command("delete-volumes redis-data archive"))
+        require(
+            f"{stack.project}_archive" not in old.run("docker volume ls"), "the archive is left"
+        )
         old.run(f"{COMPOSE} down --volumes")
         new = Checkout.clone(stack, "new")
-        new.run("sudo cp -a ../old/deploy/backup-keys/khoa KEYS")
+        new.run(
+            "mkdir KEYS && sudo cat ../old/deploy/backup-keys/khoa/keys.tar.gpg"
+            f" | gpg --batch --no-autostart --passphrase '{PASSPHRASE}' --decrypt | tar -x -C KEYS"
+        )
         new.run("sudo cp -a ../old/deploy/backups/????-??-?? BACKUP")
         lines = find_command("sudo cp -a KEYS").splitlines()
         new.run("\n".join(line for line in lines if not line.endswith("# only from a bucket")))

@@ -11,10 +11,11 @@ case $* in
   *"$FAILING"*) exit "$CODE" ;;
   *" config --services") echo "${SERVICE:-site}" ;;
   *" config --format json")
-    printf '  "%s": "%s",\n' name thidua image thidua:dev file "$HERE/secrets/redis_url_operator" \
+    printf '  "%s": "%s",\n' name "${PROJECT:-thidua}" image thidua:dev file "$HERE/secrets/redis_url_operator" \
       THIDUA_DOMAIN so.example THIDUA_PUBLIC_URL "${THIDUA_PUBLIC_URL:-}" THIDUA_HOSTS "${THIDUA_HOSTS:-}"
     printf '  "target": %s,\n  "published": "%s",\n' 8443 9443 8080 9080 ;;
   "volume ls --quiet") echo thidua_archive ;;
+  "volume rm --force "*) echo "${@:4}" ;;
   *" ps --quiet "*) [ "${STOPPED:-}" ] || echo 0a1b2c ;;
   *" /secrets/origin") cat >/dev/null; echo so.example/p0 ;;
   *" provision") cat >/dev/null; echo "a new secret" ;;

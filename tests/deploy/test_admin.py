@@ -68,7 +68,8 @@ def test_a_path_that_would_vanish_is_refused(tmp_path, command):
 
 
 @pytest.mark.parametrize(
-    "command", ["upgrade one", "backups run", "compose down", "repair --clear"]
+    "command",
+    ["upgrade one", "backups run", "compose down", "repair --clear", "delete-volumes redis-data"],
 )
 def test_the_installation_of_another_checkout_is_not_touched(tmp_path, command):
     result, calls = admin(tmp_path, *command.split(), FAILING="-s /archive /secrets", CODE="3")
@@ -109,3 +110,25 @@ def test_an_upgrade_does_not_run_in_the_old_image_if_the_build_fails(tmp_path):
 def test_a_link_has_the_address_that_people_open(tmp_path, variables, url):
     _, calls = admin(tmp_path, "log", "invite", **variables)
     assert f"THIDUA_PUBLIC_URL={url}" in calls[-1]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "stopped", "deleted"),
+    [
+        (
+            "redis-data postgres-17-data",
+            "yes",
+            ["practice_redis-data", "practice_postgres-17-data"],
+        ),
+        ("archive --yes", "yes", ["practice_archive"]),
+        ("redis-data archive", "yes", []),
+        ("thidua_redis-data", "yes", []),
+        ("redis-data", "", []),
+        ("", "yes", []),
+    ],
+)
+def test_only_volumes_of_the_own_stopped_project_are_deleted(tmp_path, arguments, stopped, deleted):
+    words = ["delete-volumes", *arguments.split()]
+    result, _ = admin(tmp_path, *words, PROJECT="practice", STOPPED=stopped)
+    assert result.stdout.split() == deleted
+    assert (result.returncode == 0) == bool(deleted)

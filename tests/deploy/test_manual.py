@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 
 from tests.deploy.manual import BLOCK, LOST, MANUAL, NOT_RUN, ROOT, TLS, commands, find_command
@@ -37,6 +38,11 @@ def test_to_restore_everything_of_ours_is_stopped() -> None:
     assert restore.startswith("make down\n")
 
 
+def test_no_step_names_a_volume_or_container_of_the_default_project() -> None:
+    for page in (ROOT / "docs").rglob("*.md"):
+        assert not re.findall(r"docker [^`\n]*\bthidua[_-]\w+", page.read_text("utf-8")), page
+
+
 def test_the_suite_finds_one_upgrade_and_one_rollback() -> None:
     forward, back = upgrade_blocks()
     assert forward.startswith("git switch --detach RELEASE-COMMIT")
@@ -54,6 +60,7 @@ def test_a_clone_without_tags_finds_and_checks_out_a_later_release(tmp_path) -> 
         git clone -q origin clone
         git -C clone switch -q --detach
         commit "Release 0.8.0"
+        commit "Release 0.8.0"
         commit "Release the lock earlier"
     """)
     listing, _, choosing = find_command("--grep").partition("\n")
@@ -63,6 +70,8 @@ def test_a_clone_without_tags_finds_and_checks_out_a_later_release(tmp_path) -> 
     shown = shell("cd clone\n" + choosing.replace("RELEASE-COMMIT", commits["0.8.0"]))
 
     assert commits.keys() == {"0.7.0", "0.8.0"}
+    assert len(releases) == 2
+    assert [commits["0.8.0"]] == shell("git -C origin rev-parse --short HEAD~")
     assert shown == [f"{commits['0.8.0']} Release 0.8.0"]
 
 

@@ -27,7 +27,7 @@ PATH = re.compile(
     r"(?:[\w.-]+/)*[\w.-]+\.(?:py|md|lua|html|css|toml|jsonl|json|yaml|cjs)|(?:[\w.-]+/){2,}"
 )
 MADE_WHEN_RUN = re.compile(
-    r"^(thidua\.toml|report\.json|lca\.json|outbox\.(?:jsonl|sqlite3))$|^deploy/(\.env|secrets/|backups/)|^founded\.json$|^/|daemon\.json$|^(last-backup|log|manifest|redis|gate)\.json$"
+    r"^(thidua\.toml|report\.json|lca\.json|outbox\.(?:jsonl|sqlite3))$|^deploy/(\.env|secrets/|backups/|example-data/)|^founded\.json$|^/|daemon\.json$|^(last-backup|log|manifest|redis|gate)\.json$"
     r"|^(secrets/)?(alerts|webhooks)\.toml$|^acknowledged-findings\.json$"
 )
 SETTING = re.compile(r"\bTHIDUA_[A-Z_]*[A-Z]\b")
@@ -145,7 +145,9 @@ def test_make_help_offers_only_targets_that_exist() -> None:
 def test_every_command_that_is_named_exists_with_the_options_shown(page: Path) -> None:
     for line in shell_lines(page):
         first = re.sub(r"^(?:[A-Z_]+=\S+ )+|\.venv/bin/", "", line)
-        if not re.match(r"(thidua|deploy/admin(?! compose)|python -m services) [a-z]", first):
+        if not re.match(
+            r"(thidua|deploy/admin(?! compose| delete-volumes)|python -m services) [a-z]", first
+        ):
             continue
         calls = called(line)
         groups = {name.rsplit(" ", 1)[0] for name in commands()}

@@ -47,6 +47,7 @@ from services.tools.operations.log_commands import (
     load_trust_policy,
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
+from services.tools.operations.root_key import warn_if_copy_lacks_root_key
 from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli._progress import progress_bar
@@ -252,6 +253,8 @@ def backup(
         _format_backup_summary(folder, manifest, sha256, keys, keys_manifest),
         as_json=as_json,
     )
+    if keys_manifest is not None:
+        warn_if_copy_lacks_root_key(file.path for file in keys_manifest.files)
 
 
 async def back_up_from_settings(
@@ -405,7 +408,7 @@ def _format_backup_summary(
             both("khóa", "keys"),
             28,
             both("KHÔNG CÓ trong bản sao lưu này; cần sao riêng", "NOT COPIED with this backup"),
-            ": --keys, backups copy-keys",
+            ": backups copy-keys --encrypt",
         )
     else:
         names = ", ".join(file.path for file in keys_manifest.files)

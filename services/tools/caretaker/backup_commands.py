@@ -47,6 +47,7 @@ from services.tools.operations.key_digests import (
     split_digests,
 )
 from services.tools.operations.log_commands import HOME, Home, exit_on_error
+from services.tools.operations.root_key import warn_if_copy_lacks_root_key
 from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
 from services.tools.operations.suggestions import (
     FOLDER,
@@ -303,6 +304,7 @@ def copy_keys(
         write_copy = write_encrypted_copy if encrypt else back_up_keys
         manifest = write_copy(secrets or home, folder, GenesisRecord.read(home).origin)
     echo(concat(f"{folder}: {len(manifest.files)} ", both("tệp", "files")))
+    warn_if_copy_lacks_root_key(file.path for file in manifest.files)
     if encrypt:
         note(
             both(
@@ -489,6 +491,7 @@ def _check_copy(
             f" {list_secret_names(outdated)}",
         )
     else:
+        warn_if_copy_lacks_root_key(file.path for file in files)
         return copy
     again = Installation.from_environment(os.environ).command(Suggestion.COPY_KEYS)  # noqa: TID251 - describes this process
     raise CopyRejectedError(

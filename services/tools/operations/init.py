@@ -71,7 +71,11 @@ class LogLostError(ThiduaError):
                     "the log was initialised before but Redis is empty: restore it; nothing was written",
                 ),
                 ". ",
-                both("Có điểm chốt", "with a commit point"),
+                both("Từ bản sao lưu", "From a backup"),
+                f": {operator_command('restore')}. ",
+                both("Nếu kho lưu còn nguyên", "If the archive is intact"),
+                f": {operator_command('log restore')}. ",
+                both("Có điểm chốt", "with a commit point", en_alone="With a commit point"),
                 ": ",
                 operator_command("commit-point restore"),
             )

@@ -167,7 +167,13 @@ def restore_log(
                 result |= _restore_from_archive(restoration, reason, key, home, redis_url)
             else:
                 result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
-    typer.echo(json.dumps(result, ensure_ascii=False))
+    _print_result(
+        result,
+        both(
+            f"Đã ghi lại {result['written']} mục; sổ đến vị trí {result['position']}. Sự kiện chưa được xét: {result['unjudged']}.",
+            f"Restored {result['written']} entries; the log ends at position {result['position']}. Events left unjudged: {result['unjudged']}.",
+        ),
+    )
     if not result["written"]:
         echo(both("Sổ đã đủ, không ghi gì.", "The log is complete, nothing was written."), err=True)
     elif commit_point is None and not result["announced"]:
@@ -299,7 +305,13 @@ def trim_log(
             return {"trimmed": await trim_log_to(log, files, end), "to": end}
 
         result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, trim_and_report))
-    typer.echo(json.dumps(result))
+    _print_result(
+        result,
+        both(
+            f"Đã cắt {result['trimmed']} mục, đến vị trí {result['to']}.",
+            f"Trimmed {result['trimmed']} entries, up to position {result['to']}.",
+        ),
+    )
 
 
 @app.command("lift-alarm")
@@ -351,7 +363,20 @@ def lift_alarm(
             )
 
         result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, clear_alarm_and_report))
-    typer.echo(json.dumps(result, ensure_ascii=False))
+    _print_result(
+        result,
+        both(
+            f"Đã gỡ báo động; kho lưu có {result['sealed']} mục. Hãy khởi động hệ thống.",
+            f"The alarm is lifted; the archive has {result['sealed']} entries. Start the system.",
+        ),
+    )
+
+
+def _print_result(result: dict[str, Any], sentence: str) -> None:
+    """Print a sentence for the operator and, unless the output is a terminal, the JSON that programs read."""
+    if not sys.stdout.isatty():
+        typer.echo(json.dumps(result, ensure_ascii=False))
+    echo(sentence, err=True)
 
 
 @contextmanager

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
@@ -11,13 +11,30 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat
 from thidua._network import Transport
+from thidua.cli.answers import note
 from thidua.client._answers import NoVerdictError, has_fields, naming_certificate, read_answer
 from thidua.client.door_client import Publisher, _unreachable
-from thidua.client.identity import read_key
+from thidua.client.identity import KeyFileError, read_key
 from thidua.errors import RejectError, RetryError
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
     from pathlib import Path
+
+ROOT_KEY_FILE: Final = "root.pem"
+
+
+class RootKeyAbsentError(KeyFileError):
+    """The root key is not on the machine, which is how the manual says to keep it."""
+
+    remedy = both(
+        "Hãy lấy founding/keys/root.pem từ bản sao khóa, dùng xong thì xóa; đừng tạo khóa mới. Xem docs/vi/mat-may.md, mục Dùng lại khóa gốc.",
+        "Fetch founding/keys/root.pem from your copy of the keys, and delete it after use; do not create a new key. "
+        "See docs/backup.md, Using the root key again.",
+    )
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(path, both("khóa gốc không có ở đây", "the root key is not there"))
 
 
 class RootKeyInactiveError(RejectError):
@@ -61,7 +78,8 @@ def publisher_with_root_key(home: Path, root_key: Path | None, pages_url: str) -
     The genesis record names only the first root key, so the pages are asked for the name of any other.
     """
     record = GenesisRecord.read(home)
-    path = root_key or home / "keys" / "root.pem"
+    path = root_key or home / "keys" / ROOT_KEY_FILE
+    require_root_key(path)
     key = read_key(path)
     source = f"/authorities/{record.authority}"
     if key.verifying_key.spki == record.root_spki:
@@ -70,6 +88,23 @@ def publisher_with_root_key(home: Path, root_key: Path | None, pages_url: str) -
         if (found["source"], found["status"], found["use"]) == (source, "active", "sign"):
             return Publisher(record.origin, source, found["kid"], key)
     raise RootKeyInactiveError(path, record.authority)
+
+
+def require_root_key(path: Path) -> None:
+    """Raise :class:`RootKeyAbsentError` if there is no file at *path*."""
+    if not path.exists():
+        raise RootKeyAbsentError(path)
+
+
+def warn_if_copy_lacks_root_key(paths: Iterable[str]) -> None:
+    """Warn if a copy of the keys, whose files have these *paths*, must not replace an earlier copy."""
+    if not any(path.rpartition("/")[2] == ROOT_KEY_FILE for path in paths):
+        note(
+            both(
+                "Bản sao này KHÔNG CÓ khóa gốc (root.pem). Hãy giữ cả bản sao cũ có khóa đó.",
+                "This copy LACKS the root key (root.pem). Also keep the earlier copy that has that key.",
+            )
+        )
 
 
 def find_pages_url(door_url: str) -> str:

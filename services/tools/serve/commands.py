@@ -422,7 +422,7 @@ def _welcome_lines(
     yield labelled(
         concat("  ", both("sao khóa", "copy the keys"), ":"),
         28,
-        f"{command} backups copy-keys {FOLDER}",
+        f"{command} backups copy-keys {FOLDER} --encrypt",
     )
     yield labelled(
         concat("  ", both("đường dẫn mới", "new link"), ":"), 28, f"{command} log invite"

@@ -17,6 +17,7 @@ from services.door.registry_cache import RegistryCache
 from services.tools.operations.partition import configured_names
 from services.tools.operations.provision import write_private_file
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
+from services.tools.operations.root_key import ROOT_KEY_FILE, require_root_key
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
 from thidua._language import both, concat
@@ -349,6 +350,7 @@ def disclose(
     origin: Origin = None,
 ) -> None:
     """Sign a disclosure for an auditor with a legal basis."""
+    _check_root_key_present(key_file)
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin)
     key = settings.key()
     with _open_vault(vault) as store:
@@ -452,6 +454,7 @@ def erase(
         raise typer.BadParameter(
             concat("REF --basis --vault [--ground], ", both("hoặc", "or"), " --said HASH")
         )
+    _check_root_key_present(key_file)
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
@@ -503,3 +506,9 @@ def _open_vault(url: str) -> Iterator[Vault]:
         yield store
     finally:
         store.close()
+
+
+def _check_root_key_present(key_file: Path | None) -> None:
+    """Keep the advice for a publisher's missing key, which is to create one, away from the root key."""
+    if key_file is not None and key_file.name == ROOT_KEY_FILE:
+        require_root_key(key_file)

@@ -306,6 +306,17 @@ def test_confirmed_keys_count_until_a_key_changes(machine):
     assert "lacks a current key" in machine.command("confirm-copy", keys, "--place", "x").output
 
 
+def test_a_copy_of_the_keys_says_if_it_lacks_the_root_key(machine):
+    warning = "LACKS the root key"
+    root_keys = list(machine.root.rglob("root.pem"))
+    assert warning not in machine.command("copy-keys", machine.root / "first").output
+    for path in root_keys:
+        path.unlink()
+    later = machine.root / "later"
+    assert warning in machine.command("copy-keys", later).output
+    assert warning in machine.command("confirm-copy", later, "--place", "Két").output
+
+
 def test_the_command_that_copy_keys_suggests_confirms_the_copy(machine):
     suggestion = machine.command("copy-keys", machine.root / "my keys").output.splitlines()[-1]
     assert machine.command(*shlex.split(suggestion.replace(PLACE, "Két"))[2:]).exit_code == 0

@@ -21,11 +21,13 @@ NAME = "Bộ Văn hóa, Thể thao và Du lịch"
 IDENTITY = ("--origin", ORIGIN, "--authority", AUTHORITY, "--name", NAME)
 
 
-def thidua(*arguments, **environment):
+def thidua(*arguments, typed="", **environment):
     return subprocess.run(
         [THIDUA, *map(str, arguments)],
         env=os.environ | environment,
-        stdin=subprocess.DEVNULL,
+        input=typed,
+        # Without a terminal of its own, a command reads a passphrase from its input.
+        start_new_session=True,
         capture_output=True,
         text=True,
         check=False,

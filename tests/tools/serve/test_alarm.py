@@ -80,7 +80,7 @@ def repair(served, sealed):
     script = "\n".join(
         line.replace("deploy/admin", "thidua admin").replace(" /archive", " thidua-data/archive")
         for line in block.splitlines()
-        if line.startswith("deploy/admin")
+        if line.startswith("deploy/admin log")
     )
     path = f"{Path(THIDUA).parent}:{os.environ['PATH']}"
     options = {"cwd": served.folder, "env": os.environ | {"PATH": path}, "timeout": PATIENCE}

@@ -24,10 +24,11 @@ from thidua.testing.waiting import PATIENCE
 pytestmark = pytest.mark.system
 
 COMPOSE = yaml.safe_load((Path(__file__).parents[3] / "deploy/compose.yaml").read_bytes())
+PASSPHRASE_TWICE = "seven words that nobody would ever guess\n" * 2
 EXPECTED = {
     Suggestion.STATUS: (0, "gate"),
     Suggestion.RUN_BACKUPS: (0, "done"),
-    Suggestion.COPY_KEYS: (0, "files"),
+    Suggestion.COPY_KEYS: (0, "Without the passphrase"),
     Suggestion.CONFIRM_KEYS: (0, "RECORDED"),
     Suggestion.CONFIRM_BACKUP: (0, "RECORDED"),
     Suggestion.LIST_PARKED: (0, "none"),
@@ -82,6 +83,8 @@ def paste(command, served):
         ["/bin/sh", "-c", command],
         cwd=served.folder,
         env={"PATH": os.defpath},
+        input=PASSPHRASE_TWICE,
+        start_new_session=True,
         capture_output=True,
         text=True,
         check=False,
@@ -132,7 +135,7 @@ def run_as_container(command, served):
         key: value for key, value in everything.items() if key.removesuffix("_FILE") in names
     }
     settings["THIDUA_INSIDE_COMPOSE"] = service["environment"].get("THIDUA_INSIDE_COMPOSE", "")
-    return thidua(*map(on_this_machine, arguments), **settings)
+    return thidua(*map(on_this_machine, arguments), typed=PASSPHRASE_TWICE, **settings)
 
 
 def check(suggestion, result):
