@@ -22,6 +22,7 @@ from tests.deploy.large_uploads import prove_large_uploads
 from tests.deploy.lost_machine import prove_lost_machine
 from tests.deploy.named_faults import prove_named_faults
 from tests.deploy.not_root import prove_not_root
+from tests.deploy.plain_compose import prove_plain_compose
 from tests.deploy.second_checkout import prove_second_checkout
 from tests.deploy.stack import Stack
 from tests.deploy.steps import Steps
@@ -39,9 +40,10 @@ NO_ENGINE: Final = (
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
     "named-faults": prove_named_faults,
+    "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,
     "not-root": prove_not_root,
-    "upgrade": partial(prove_upgrade, release="4137f1e7"),
+    "upgrade": partial(prove_upgrade, release="4137f1e7", is_practice=True),
     "upgrade-from-0.8": partial(prove_upgrade, release="9011f49c"),
     "upgrade-from-0.7": partial(prove_upgrade, release="a22ae6d2"),
     "upgrade-from-0.6": partial(prove_upgrade, release="3192cd96"),

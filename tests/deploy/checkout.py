@@ -33,6 +33,7 @@ class Checkout:
 
     stack: Stack
     folder: Path
+    is_practice: bool = False
 
     @classmethod
     def clone(cls, stack: Stack, name: str, commit: str = "HEAD") -> Checkout:
@@ -52,10 +53,18 @@ class Checkout:
             run("chown", "-R", str(NOBODY), str(folder))
         return cls(stack, folder)
 
+    def make_practice_clone(self) -> None:
+        """Name the project in the settings and link them, as the manual does for a second installation, instead of in the shell."""
+        self.run(f"echo COMPOSE_PROJECT_NAME={self.stack.project} >> deploy/.env")
+        self.run("ln -s deploy/.env .env")
+        self.is_practice = True
+
     def run(self, text: str) -> str:
         """Run shell commands as the operator and return their output; raise ``StackError`` if one fails."""
         environment = self.stack.environment()
         del environment["THIDUA_ENV_FILE"]
+        if self.is_practice:
+            del environment["COMPOSE_PROJECT_NAME"]
         home = self.folder.parent
         user = []
         if os.geteuid() == 0:

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from tests.deploy.steps import Steps
 
 BUILD_SECONDS: Final = 900
+WAITING: Final = "not set up yet"
 T = TypeVar("T")
 
 
@@ -52,9 +53,16 @@ def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
         require(compose.poll() is None, text[-6000:])
         return re.search(r"(http://\S+/cai-dat)#([\w-]{43})", text)
 
+    def admin(*words: str) -> str:
+        """Return both streams of an operator's command, even if it fails."""
+        script = ("sh", "-c", '"$@" 2>&1 || echo "exit $?"', "sh", str(clone / "deploy" / "admin"))
+        return run(*script, *words, environment=environment)
+
     try:
         with steps.step("docker compose up in a fresh clone prints the set-up link"):
             form, secret = _wait_for(printed_link, "the set-up link").groups()
+        with steps.step("the site and the status say what the start waits for"):
+            _check_waiting(stack, admin, secret)
         with steps.step(
             "the form initialises the log, and the link becomes an invitation"
         ) as notes:
@@ -76,7 +84,10 @@ def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
         compose.terminate()
         compose.wait(120)
         with steps.step("make up adopts that log, and the operator reissues the link"):
-            run(str(clone / "deploy" / "up"), environment=environment, seconds=BUILD_SECONDS)
+            printed = run(
+                str(clone / "deploy" / "up"), environment=environment, seconds=BUILD_SECONDS
+            )
+            require("deploy/admin log invite" in printed, printed)
             require(_wait_for_invitation(stack.pages_url + path) == invitation, "another log")
             link = _operator(
                 clone,
@@ -96,9 +107,34 @@ def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
                 lambda: _wait_for_invitation(stack.pages_url + path)["status"] == "revoked",
                 "the revocation",
             )
+        _prove_advice(stack, steps, admin)
     finally:
         compose.kill()
         compose.wait()
+
+
+def _check_waiting(stack: Stack, admin: Callable[..., str], secret: str) -> None:
+    _wait_for(lambda: WAITING in _get(stack.pages_url).text, "the first page")
+    status = admin("status")
+    require(WAITING in status and "exit 1" in status, status)
+    for text in (status, _get(f"{stack.pages_url}/en/").text):
+        require("deploy/admin compose logs init" in text and secret not in text, text)
+    require(secret in admin("compose", "logs", "init"), "that command prints no link")
+
+
+def _prove_advice(stack: Stack, steps: Steps, admin: Callable[..., str]) -> None:
+    with steps.step("the refusals of discard and of an absent root key lead to the manual"):
+        refusal = admin("discard")
+        require("A second installation" in refusal, refusal)
+        stack.as_root("rm clone/deploy/secrets/founding/keys/root.pem")
+        refusal = admin("log", "invite")
+        require("from your copy of the keys" in refusal and "keygen" not in refusal, refusal)
+    with steps.step("a stopped installation does not ask to be set up"):
+        admin("compose", "stop", "door", "web")
+        page = _get(stack.pages_url).text
+        require("restarting or stopped" in page, page)
+        status = admin("status")
+        require("does not answer" in status and WAITING not in status, status)
 
 
 def _copy_tracked_files(clone: Path) -> None:

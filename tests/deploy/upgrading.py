@@ -16,15 +16,17 @@ if TYPE_CHECKING:
 SECTION: Final = "Upgrade"
 
 
-def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
+def prove_upgrade(stack: Stack, steps: Steps, *, release: str, is_practice: bool = False) -> None:
     """
     Create a log with the commit *release*, upgrade and roll back, checking that no entry is lost.
 
-    *stack* must have no containers yet.
+    *stack* must have no containers yet. With *is_practice*, only the clone's settings name its project.
     """
     # Use a production log, because only there do entries carry the current time.
     stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
     clone = Checkout.clone(stack, "thidua", release)
+    if is_practice:
+        clone.make_practice_clone()
     forward, back = upgrade_blocks()
     with steps.step(f"a log of {release}"):
         clone.run("make up")
@@ -39,6 +41,15 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
         require(clone.entries() == before, "the log has changed")
         clone.register_unit("DVB")
         notes.append(_status(clone))
+    if is_practice:
+        with steps.step(
+            "plain Compose finds the practice clone's containers, and replaces no service"
+        ):
+            running = clone.run(f"{COMPOSE} ps --quiet | sort")
+            clone.run("docker compose up --detach")
+            require(
+                clone.run("docker compose ps --quiet | sort") == running, "other containers run"
+            )
     with steps.step("the manual: and back") as notes:
         before = clone.entries()
         if re.search(r"read models .* unchanged", report):
@@ -46,6 +57,7 @@ def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
             notes.append("the read models were unchanged")
         clone.run(back.replace("RELEASE-COMMIT", release))
         require(clone.entries() == before, "the log has changed")
+        require(not (clone.folder / "deploy" / ".env").is_symlink(), "the settings have moved")
         clone.register_unit("DVC")
         notes.append(_status(clone))
 
