@@ -72,7 +72,7 @@ def _prove_example(real: Checkout, steps: Steps) -> None:
     try:
         with steps.step("the example year, with the real installation's variables exported"):
             printed = real.run(command)
-            require("Next year's chair: Lào Cai; deputies: Hà Giang" in printed, printed)
+            require("Next year's chair: Sở VHTTDL Lào Cai" in printed, printed)
             require("Lai Châu" in get(f"{site}/en/").text, "the first page lacks the year")
             keys = get(f"{site}/ban-lam-viec/tep/demo_keys.js").raise_for_status()
             require("PRIVATE KEY" not in keys.text, "a private key is served")

@@ -121,7 +121,7 @@ def _invite_offices(
     for owner, name in offices.items():
         link = InvitationLink()
         publish_registry_event(door, root, link.to_invitation_for(root.origin, owner))
-        yield f"  {name:<10} {link.url(language.choose(site, f'{site}/en'))}"
+        yield f"  {name:<20} {link.url(language.choose(site, f'{site}/en'))}"
 
 
 def _fetch_outcome(scenario: Scenario) -> dict[str, Any]:
