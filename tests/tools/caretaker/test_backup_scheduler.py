@@ -308,10 +308,10 @@ def test_confirmed_keys_count_until_a_key_changes(machine):
 
 def test_a_copy_of_the_keys_says_if_it_lacks_the_root_key(machine):
     warning = "LACKS the root key"
-    root_keys = list(machine.root.rglob("root.pem"))
+    root_key = machine.root / "home" / "keys" / "root.pem"
+    root_key.write_text("the root key")
     assert warning not in machine.command("copy-keys", machine.root / "first").output
-    for path in root_keys:
-        path.unlink()
+    root_key.unlink()
     later = machine.root / "later"
     assert warning in machine.command("copy-keys", later).output
     assert warning in machine.command("confirm-copy", later, "--place", "Két").output
