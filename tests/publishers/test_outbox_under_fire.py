@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.tools.scenarios.sandbox import _read_entries
+from services.tools.scenarios.sandbox import read_entries
 from tests.publishers.line import Line, bad_line
 from tests.publishers.running import running_log
 from tests.publishers.sender import AUTHORITY, code
@@ -86,7 +86,7 @@ class Fire:
             self.system.launch(victim)
 
     def entries(self) -> list[Entry]:
-        return asyncio.run(_read_entries(self.system.redis_url))
+        return asyncio.run(read_entries(self.system.redis_url))
 
 
 @pytest.fixture

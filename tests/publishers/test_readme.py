@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import _read_entries
+from services.tools.scenarios.sandbox import read_entries
 from tests.publishers.running import running_log
 from tests.support.paths import PUBLISHING_PAGE, SEED
 from thidua.client.door_client import DoorClient, Publisher
@@ -126,7 +126,7 @@ def test_what_the_page_tells_a_province_to_do_works_as_it_stands(province: Provi
                 out = province.run(words, code)
                 if target is not None:
                     (province.folder / target).write_text(out, encoding="utf-8")
-    events = [recorded_event(one) for one in asyncio.run(_read_entries(province.system.redis_url))]
+    events = [recorded_event(one) for one in asyncio.run(read_entries(province.system.redis_url))]
     said = [(event.id, event.kid) for event in events if event.source == "/units/LCA"]
     assert said == [
         ("report-1", "LCA/2026-1"),
