@@ -101,3 +101,8 @@ def test_a_picture_is_a_difference_even_in_a_blank_for_running_text():
     document.save(buffer := io.BytesIO())
     _, differences = compare(unpacked(buffer.getvalue()))
     assert "object" in [one.held.place for one in differences if one.held]
+
+
+def test_an_escaped_line_break_is_no_difference():
+    _, differences = compare_edited(SHEET, "Trang", "_x000a_Trang")
+    assert differences == ()

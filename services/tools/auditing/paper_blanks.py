@@ -13,6 +13,8 @@ import secrets
 from collections import Counter
 from dataclasses import dataclass
 from difflib import SequenceMatcher
+from itertools import groupby
+from operator import itemgetter
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import SHORT_BLANK, DraftingInstruction, Signature
@@ -73,7 +75,9 @@ class BlankSearch:
         if self._bare(self._held) == self._bare(self._plain):
             return (), ()
         texts = [one for one in self._asked.values() if one.kind not in _SAMPLES]
-        best = self._search(one for one in texts if not one.is_optional and not one.assumed)
+        best = self._search(
+            one for one in texts if one.kind == "text" or not (one.is_optional or one.assumed)
+        )
         if best.distance:
             # Some optional parts bring the paper nearer only together.
             other = self._search(one for one in texts if not one.assumed)
@@ -201,8 +205,11 @@ class BlankSearch:
         found += (
             (self._asked[key], text) for key, text in best.typed.items() if text != self._mark(key)
         )
-        for blank, text in found:
-            if text.strip("….; "):
+        for blank, group in groupby(found, key=itemgetter(0)):
+            texts = [text for _, text in group if text.strip("….; ")]
+            if texts and blank.kind == "text":
+                texts = [" / ".join(texts)]
+            for text in texts:
                 yield FilledBlank(blank.label, text.rstrip(".;"), blank.kind == "amount")
 
 

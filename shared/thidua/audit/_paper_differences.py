@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 _MAX_LISTED: Final = 20
 _MAX_LINE: Final = 500
-_MAX_BLANK: Final = 200
+_MAX_BLANK: Final = 80
 _ABSENT: Final = both("(không có dòng này)", "(no such line)")
 _PLACES: Final = {
     "header": both("đầu trang", "header"),
@@ -25,7 +25,10 @@ _PLACES: Final = {
     "deleted": both("đánh dấu xóa", "tracked deletion"),
     "box": both("khung chữ", "text box"),
     "note": both("chú thích", "note"),
-    "object": both("hình ảnh hoặc đối tượng", "picture or object"),
+    "object": both(
+        "hình ảnh, hoặc thiết lập có thể đổi nội dung hiển thị",
+        "a picture, or a setting that can change what is shown",
+    ),
 }
 IN_LOG: Final = both("Bản lập lại ghi", "The rebuilt one has")
 IN_PAPER: Final = both("Văn bản ghi", "The paper has")
@@ -81,6 +84,11 @@ def describe_blanks(blanks: Sequence[FilledBlank]) -> Iterator[str]:
         }
         if texts:
             yield concat(heading, ": ", join("; ", texts.values()), ".")
+
+
+def list_blanks(blanks: Sequence[FilledBlank]) -> list[str]:
+    """Return each blank's label with its whole content."""
+    return [f"{one.label}: {_quoted(one.text, len(one.text))}" for one in blanks]
 
 
 def _describe_line(line: Line | None, start: int) -> str:

@@ -3,20 +3,28 @@
 from __future__ import annotations
 
 import re
+from difflib import SequenceMatcher
 from importlib.metadata import version
 from importlib.resources import files
 from typing import TYPE_CHECKING, Final, NamedTuple
 from xml.etree.ElementTree import Element, SubElement, tostring
 
 from thidua._language import Language, both, concat, in_language
-from thidua.audit._caveats import Caveat, Severity
+from thidua.audit._caveats import Severity
 from thidua.audit._coverage import summarise_coverage
-from thidua.audit._paper_differences import IN_LOG, IN_PAPER, describe_blanks, side_by_side
+from thidua.audit._paper_differences import (
+    IN_LOG,
+    IN_PAPER,
+    describe_blanks,
+    list_blanks,
+    side_by_side,
+)
 from thidua.audit._verdict import (
     describe_steps,
     distinct_changes,
     list_unproven,
     offer_rebuilt_paper,
+    reported_findings,
     summarise_changes,
     verdict_paragraphs,
 )
@@ -194,11 +202,6 @@ def _describe_scope(scope: Scope) -> list[str]:
     ]
 
 
-def _findings(found: Verified) -> list[Caveat]:
-    """Return the findings other than those on a paper's text, which has its own part."""
-    return [caveat for caveat in found.caveats if caveat.kind != "paper-text"]
-
-
 def _list_attention(found: Verified) -> list[str]:
     """Return what a person has to follow up, each with the part that has the details."""
     remarks = []
@@ -208,12 +211,16 @@ def _list_attention(found: Verified) -> list[str]:
         vi = "Các dòng khác sổ nêu tại phụ lục. Nguyên nhân có thể là văn bản bị sửa, hoặc được lập theo câu chữ của phiên bản khác."
         en = "The annex has the lines that differ. The cause could be an edit, or another release's wording."
         remarks.append(both(vi, en))
-    if count := sum(caveat.count for caveat in _findings(found)):
+    if count := sum(caveat.count for caveat in reported_findings(found)):
         vi = f"Có {count} điểm cần xác minh thêm, nêu tại phần III."
         remarks.append(both(vi, f"Part III has findings to follow up ({count})."))
     if count := sum(check.rebuilt is None for check in found.papers):
         vi = f"Có {count} văn bản CHƯA được đối chiếu nội dung; lý do và cách làm nêu tại phần V."
         remarks.append(both(vi, f"Part V says which papers were NOT compared, and why ({count})."))
+    if count := sum(bool(check.blanks) for check in found.papers):
+        vi = f"Có {count} văn bản đã điền chỗ trống. Sổ không xác nhận được phần điền thêm; hãy đọc phần đó (trích tại phần V) và so với kết quả tại phần VI."
+        en = f"The log cannot confirm what was filled into the blanks of {count} of the papers. Read that (part V), and compare it with the results in part VI."
+        remarks.append(both(vi, en))
     if count := sum(any(one.is_amount for one in check.blanks) for check in found.papers):
         vi = f"Có {count} văn bản điền số tiền mà sổ không lưu, nêu tại phần V."
         remarks.append(
@@ -298,7 +305,7 @@ def _add_unproven(page: _Page, found: Verified) -> None:
 def _add_caveats(page: _Page, found: Verified) -> None:
     page.section("Những điểm cần xác minh", "Findings")
     rows: list[_Row] = []
-    for caveat in _findings(found):
+    for caveat in reported_findings(found):
         text = in_language(page.language.choose(caveat.vi, caveat.en), page.language)
         summary = in_language(caveat.summary, page.language)
         lines = [concat(_SEVERITIES[caveat.severity], ": ", text)]
@@ -369,6 +376,7 @@ def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
     page.table(
         "named small", [both("Văn bản", "Paper"), both("Kết quả đối chiếu", "Finding")], rows
     )
+    _add_blanks(page, [check for check in papers if check.blanks])
     listed_later = {change for year in found._years or () for change in year.changes or ()}
     changes = distinct_changes(found)
     if listed_later.intersection(changes):
@@ -379,12 +387,27 @@ def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
             _add_change(page, change)
 
 
+def _add_blanks(page: _Page, papers: Sequence[PaperCheck]) -> None:
+    """Add the blanks' whole contents in a fold, because a few reports would fill many printed pages."""
+    if not papers:
+        return
+    fold = page.add("details")
+    vi = "Toàn văn nội dung từng chỗ trống: mở mục này trong tệp báo cáo, trên máy tính"
+    page.add("summary", both(vi, "Each blank in full: open this fold in the report's file"), fold)
+    for check in papers:
+        page.add("h3", check.paper.name, fold)
+        for line in list_blanks(check.blanks):
+            page.add("p", line, fold)
+
+
 def _describe_paper(check: PaperCheck, scope: Scope) -> list[str]:
+    if check.paper.is_excused:
+        return [concat(both("CHƯA đối chiếu", "NOT compared"), ": ", check.paper.fault, ".")]
     if check.state != "continued":
         return [concat(check.text_finding, " ", check.finding)]
     lines = [check.text_finding, *describe_blanks(check.blanks)]
     if check.rebuilt is None:
-        vi = "Thay YEAR bằng mã năm ghi ở phần VI."
+        vi = "Thay YEAR bằng mã ghi trong ngoặc sau tên năm thi đua ở phần VI."
         command = offer_rebuilt_paper(check, scope.copy, ["--fingerprint", scope.fingerprint])
         lines = [
             check.finding,
@@ -408,6 +431,22 @@ def _add_differences(page: _Page, found: Verified) -> None:
     for check in papers:
         page.add("h3", check.paper.name)
         page.table("even", [IN_LOG, IN_PAPER], list(side_by_side(check.differences)))
+        for row in page.body[-1].findall("tr"):
+            _mark_changed_words(*row.iter("p"))
+
+
+def _mark_changed_words(rebuilt: Element, held: Element) -> None:
+    old = (rebuilt.text or "").split()
+    new = (held.text or "").split()
+    rebuilt.text = held.text = ""
+    for change, *ends in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        tag = "mark"
+        if change == "equal":
+            tag = "span"
+        for line, words in ((rebuilt, old[slice(*ends[:2])]), (held, new[slice(*ends[2:])])):
+            part = SubElement(line, tag)
+            part.text = " ".join(words)
+            part.tail = " "
 
 
 def _add_results(page: _Page, found: Verified) -> None:

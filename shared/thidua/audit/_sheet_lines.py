@@ -95,10 +95,15 @@ def _read_styles(root: Element) -> dict[str, _Style]:
     return styles
 
 
+def _unescaped(text: str) -> str:
+    """Return a text without the escapes with which some programs save a tab or a line break."""
+    return re.sub(r"_x000([9AaDd])_", lambda found: chr(int(found[1], 16)), text)
+
+
 def _read_string(item: Element) -> tuple[str, bool]:
     """Return a cell's string, and whether a part of it is hidden."""
     text = "".join(one.text or "" for one in (*item.findall("t"), *item.findall("r/t")))
-    return text, any(map(_font_hides, item.iter("rPr")))
+    return _unescaped(text), any(map(_font_hides, item.iter("rPr")))
 
 
 def _displayed(text: str, number_format: str, *, is_number: bool) -> str:
@@ -184,7 +189,7 @@ class _Reader:
             yield from _row_lines(rows.get(row, []))
             yield from make_lines("hidden", hidden.get(row, []))
         for margin in sheet.findall("headerFooter/*"):
-            yield from make_lines("footer", [_MARGIN_STYLE.sub("", margin.text or "")])
+            yield from make_lines("footer", [_MARGIN_STYLE.sub("", _unescaped(margin.text or ""))])
         others = [name for name in _OTHER_CONTENT if next(sheet.iter(name), None) is not None]
         for name in (*others, *layout.tall_ranges, *self._drawings(path, max(rows, default=0))):
             yield from make_lines("object", [name])

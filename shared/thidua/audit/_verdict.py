@@ -11,6 +11,7 @@ from thidua.audit._coverage import summarise_coverage
 from thidua.audit.checks import Verdict
 
 if TYPE_CHECKING:
+    from thidua.audit._caveats import Caveat
     from thidua.audit._inspection import Change
     from thidua.audit._paper_review import PaperCheck
     from thidua.audit.verifying import Verified
@@ -62,14 +63,21 @@ def format_answer(verified: Verified, *, lists_warnings: bool = True) -> str:
         concat(both("Chưa chứng minh được", "Not proven"), ": ", unproven, "."),
     ]
     warnings = sum(caveat.count for caveat in verified.caveats)
+    if not lists_warnings:
+        warnings = sum(caveat.count for caveat in reported_findings(verified))
     if warnings and not lists_warnings:
-        vi = f"Hãy đọc {warnings} cảnh báo trong báo cáo."
+        vi = f"Hãy đọc {warnings} điểm cần xác minh trong báo cáo."
         sentences.append(both(vi, f"Read the warnings in the report ({warnings})."))
     elif warnings:
         sentences.append(
             both(f"Hãy đọc {warnings} cảnh báo ở dưới.", f"Read the warnings below ({warnings}).")
         )
     return join(" ", sentences)
+
+
+def reported_findings(verified: Verified) -> list[Caveat]:
+    """Return the report's findings. What concerns a paper's text has its own part there."""
+    return [caveat for caveat in verified.caveats if caveat.kind != "paper-text"]
 
 
 def format_verdict(verified: Verified) -> str:
@@ -104,7 +112,7 @@ def _judge_log(verified: Verified) -> str:
         )
         sentences.append(summarise_coverage(verified.coverage))
     if continued := sum(check.state == "continued" for check in verified.papers):
-        vi = f"Sổ khớp với mã xác nhận của {continued} văn bản."
+        vi = f"Sổ khớp với mã xác nhận của cả {continued} văn bản đọc được mã."
         sentences.append(both(vi, f"The log continues the papers' checkpoints ({continued})."))
     return join(" ", sentences)
 

@@ -24,7 +24,7 @@ from thidua.cli._terminal import chosen_language, echo
     Chép sổ, kiểm tra đầy đủ và lập báo cáo để in.
 
     Báo cáo viết bằng tiếng Việt, trừ khi chọn --language en. Mã thoát 0: đạt; 4: không đạt; 9: có điều chưa
-    kiểm được.
+    kiểm được, hoặc có văn bản khác sổ.
     """,
     examples=["thidua report https://thidua.example.vn --fingerprint FINGERPRINT --evidence ho-so"],
 )
@@ -75,7 +75,7 @@ def report(
     Copy and verify the log, and write a report to print.
 
     The report is in Vietnamese unless you choose --language en. Exit 0 if the log passed, 4 if it failed, and 9
-    if something could not be checked.
+    if something could not be checked or a paper differs from the log.
     """
     trust = TrustAnchor.from_options(policy, fingerprint)
     language = chosen_language() or Language.VI
