@@ -11,6 +11,8 @@ import typer
 from typer.testing import CliRunner
 
 from services.tools.operations.init import RECORD, init
+from services.tools.setup.log_app import app as log_app
+from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -156,3 +158,13 @@ def test_only_a_real_log_of_a_development_version_gets_a_warning(
     done = found(origin=origin)
     assert done.exit_code == 0, done.output
     assert ("may still change" in done.stderr) == warns
+
+
+def test_a_start_with_https_does_not_wait_for_a_form_that_nobody_can_open(redis_url, tmp_path):
+    settings = {"THIDUA_ORIGIN": ORIGIN, "THIDUA_REDIS_URL": redis_url, "COMPOSE_PROFILES": "tls"}
+    arguments = ["set-up", "--home", str(tmp_path), "--port", str(free_port())]
+
+    done = CliRunner().invoke(log_app, arguments, env=settings)
+
+    assert (done.exit_code, entries(redis_url)) == (1, [])
+    assert "set THIDUA_AUTHORITY_NAME" in done.output
