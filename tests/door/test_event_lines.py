@@ -13,11 +13,14 @@ from thidua.service._event_lines import EventLines
 
 @pytest.fixture
 def lines():
+    was_configured = structlog.is_configured()
     usual = structlog.get_config()["wrapper_class"]
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.DEBUG))
     with capture_logs() as captured:
         yield captured
     structlog.configure(wrapper_class=usual)
+    if not was_configured:
+        structlog.reset_defaults()
 
 
 @pytest.mark.slow

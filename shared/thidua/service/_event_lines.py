@@ -11,6 +11,8 @@ import logging
 import time
 from typing import TYPE_CHECKING, Any, Final
 
+import structlog
+
 from thidua.contracts import CONTRACTS
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
@@ -45,6 +47,9 @@ class EventLines:
     @property
     def is_wanted(self) -> bool:
         """Whether a line would be written now, so that it is worth preparing."""
+        if not structlog.is_configured():
+            # Without a configuration every level is printed, into the output of a program that embeds a service.
+            return False
         if self._seconds() >= self._window_ends:
             self._window_ends = self._seconds() + _WINDOW_SECONDS
             self._count = 0
