@@ -45,7 +45,9 @@ function readInside(folder, relative, maxBytes, check) {
 }
 
 function filesIn(folder) {
-  const paths = readdirSync(folder).sort().map((name) => join(folder, name));
+  const systemFile = /^(thumbs\.db|desktop\.ini|\.ds_store|\.directory|\._.*|~\$.*|~.*\.tmp|\.~lock\..*#)$/i;
+  const names = readdirSync(folder).filter((name) => !systemFile.test(name));
+  const paths = names.sort().map((name) => join(folder, name));
   return paths.flatMap((path) => (lstatSync(path).isDirectory() ? filesIn(path) : path));
 }
 

@@ -73,11 +73,12 @@ def test_full_coverage_does_not_prove_that_nothing_was_dropped(operator, tmp_pat
         assert line in report(found)
 
 
-@pytest.mark.parametrize(("name", "code"), [("Thumbs.db", 0), ("damaged.JWS", 9)])
+@pytest.mark.parametrize(("name", "code"), [("notes.db", 0), ("damaged.JWS", 9)])
 def test_each_unusable_file_of_a_folder_is_named(operator, tmp_path, name, code):
     folder = tmp_path / "receipts"
     (folder / "sla").mkdir(parents=True)
     (folder / "sla" / "phone.txt").write_text("\n".join(operator.kept))
+    (folder / "Thumbs.db").write_bytes(b"\0")
     (folder / name).write_bytes(b"\xff\xfe\x00\xd8\x00")
     archive = operator.seal(tmp_path / "archive")
     policy = tmp_path / "policy.txt"

@@ -227,3 +227,11 @@ def test_a_typed_amount_is_shown_as_one(papers, monkeypatch):
     found = papers.compare(papers.file("quyet-dinh"))
     assert not found.differences
     assert [blank.text for blank in found.blanks if blank.is_amount] == ["1.500.000"]
+
+
+def test_a_date_in_a_later_year_does_not_make_a_paper_that_years(papers, monkeypatch):
+    monkeypatch.setitem(TEXTS, "day", "5/8/2026")
+    for cycle in ("SYT/K1/2023", "SYT/K1/2024"):
+        monkeypatch.setitem(papers.subjects, "cong-nhan", (cycle, "ca-nam"))
+        found = papers.compare(papers.file("cong-nhan"))
+        assert (found.cycle, found.differences) == (cycle, ())

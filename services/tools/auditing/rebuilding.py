@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 _MIN_RESEMBLANCE: Final = 0.25
 _MAX_RENDERED: Final = 4
 _NEARLY: Final = 0.9
-"""The share of the best resemblance at which another document, such as another unit's, is compared too."""
+"""The share of the best resemblance at which a document of another kind is compared too."""
 
 
 class _Candidate(NamedTuple):
@@ -76,8 +76,13 @@ class PaperFinder:
         ]
         nearest = []
         for candidate in ranked:
-            if resemblance(candidate) < max(_MIN_RESEMBLANCE, resemblance(ranked[0]) * _NEARLY):
-                break
+            # With a typed date, a paper can cite the same laws as that of another year.
+            is_rival = (
+                candidate.kind == ranked[0].kind
+                or resemblance(candidate) >= resemblance(ranked[0]) * _NEARLY
+            )
+            if not is_rival or resemblance(candidate) < _MIN_RESEMBLANCE:
+                continue
             rebuilt = self._render(candidate, content.ending)
             if rebuilt.content.digest == content.digest:
                 return rebuilt
