@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.voting.ballot_queries import awaited_repeats
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
@@ -25,7 +26,8 @@ def is_election_ahead(ledger: Ledger, read: ReadSnapshot, cycle: str, office: st
     if before.rulebook and all(one.about != office for one in before.rulebook.voting.questions):
         return False
     states = {conference.state for conference in list_conferences(read, before.subject)}
-    return states != {"closed"}
+    is_annulled = any(row["about"] == office for row in awaited_repeats(read, before.subject))
+    return states != {"closed"} or is_annulled
 
 
 def awaits_election(request: DeskRequest, cycle: str) -> bool:

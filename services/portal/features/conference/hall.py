@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING
 from services.ballots import queries as ballots
 from services.portal.features.conference.authority_shares import keepers_of_ballot
 from services.portal.features.conference.conference import conference_view, shorten_names
-from services.portal.features.conference.headline import awaited_repeats, read_announcement
+from services.portal.features.conference.headline import read_announcement
+from services.reporting.projections.voting.ballot_queries import awaited_repeats
 from thidua.clock import local_day
 
 if TYPE_CHECKING:

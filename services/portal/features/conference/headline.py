@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from services.portal.features.conference.steps.agenda import Agenda
     from services.portal.features.conference.steps.step import Screen
     from services.reporting.projections.voting.ballot_queries import BallotDetails
-    from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
 
 
@@ -75,13 +74,6 @@ def read_announcement(read: ReadSnapshot, cycle: str, view: ConferenceView) -> A
         if any(position and position > result.position for (position,) in acts):
             items |= {PLEDGE, CLOSING}
     return Announcement(result, frozenset(items))
-
-
-def awaited_repeats(read: ReadSnapshot, cycle: str) -> list[Row]:
-    """Return the annulled ballots whose questions have not been put again."""
-    in_order = sorted(read.rows(ballots, cycle=cycle), key=lambda row: row["position"] or 0)
-    latest = {row["about"]: row for row in in_order}
-    return [row for row in latest.values() if row["annulled"]]
 
 
 def _results(read: ReadSnapshot, cycle: str, view: ConferenceView) -> Iterator[Result]:

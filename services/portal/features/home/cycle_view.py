@@ -209,9 +209,11 @@ class CycleView:
 
     @property
     def is_only_acting(self) -> bool:
-        """Whether the user holds no seat of this year, as last year's chair does until the election."""
+        """Whether the user acts in an office for which this year has not named it, as last year's chair does until the election."""
         seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
-        return all(seat.officer.unit != self.request.code for seat in seats if seat.is_held)
+        code = self.request.code
+        offices = {seat.office for seat in seats if seat.is_held and seat.officer.unit == code}
+        return not offices or (self.officers.chair == code and "chair" not in offices)
 
     @property
     def is_organiser(self) -> bool:

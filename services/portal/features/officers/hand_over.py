@@ -89,6 +89,12 @@ class HandOver:
         ).chair
 
     @property
+    def has_met(self) -> bool:
+        """Whether last year has held its conference, and no other is under way."""
+        conferences = list_conferences(self._request.read, self.before.subject)
+        return {one.state for one in conferences} == {"closed"}
+
+    @property
     def unrecognised(self) -> list[tuple[str, Officer]]:
         return [
             (office, holder)

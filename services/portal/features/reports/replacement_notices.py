@@ -83,7 +83,7 @@ def _version(request: DeskRequest, version: Submission, label: str) -> Fragment:
     entry = version.entry
     [row] = request.read.rows(timeline, position=entry.position)
     facts = [
-        f"{words.source_name(entry.source)} {t('ký lúc', 'signed at')} {words.timestamp(row['time'])}"
+        f"{words.source_name(entry.source)} ({t('khóa', 'key')} {entry.kid}) {t('ký lúc', 'signed at')} {words.timestamp(row['time'])}"
     ]
     if report := request.read.first(sent_reports, cycle=entry.subject, position=entry.position):
         facts.append(

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from services.portal.features.reports.replacement_notices import replacement_notices
 from services.reporting.projections.reports.report_queries import has_content, submitted_reports
 from services.units.queries import reporting
+from thidua.clock import local_day
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
@@ -31,6 +32,7 @@ def report_warnings(
     ):
         planned = [one["data"] for one in sent if one["subject"] == cycle]
         yield from _reports_without_content(request, after, cycle, planned)
+        yield from _reports_cut_off(request, after, cycle)
         yield from replacement_notices(request, live, cycle)
 
 
@@ -81,6 +83,21 @@ def _reports_without_content(
                 f"submitted on {sent_on} without content. That date still counts for the points and the rank.",
             )
             yield f"{_report_name(request, unit, kind)}: {text}"
+
+
+def _reports_cut_off(request: DeskRequest, after: Ledger, cycle: str) -> Iterator[str]:
+    formatter = request.formatter
+    today = local_day(request.now)
+    for unit in after.active_members(cycle, today):
+        reports = reporting(after.units, cycle, unit)
+        deadline = reports.deadlines.yearly_report
+        if "yearly" not in reports.days and deadline and today <= deadline.last_day:
+            last_day = formatter.format_date(deadline.last_day.isoformat())
+            text = formatter.t(
+                f"chưa nộp, và còn hạn đến hết ngày {last_day}. Chốt chấm điểm rồi thì đơn vị không nộp được nữa.",
+                f"not submitted, and not due until {last_day}. Once scoring is closed, the unit can no longer submit it.",
+            )
+            yield f"{_report_name(request, unit, 'yearly')}: {text}"
 
 
 def _report_name(request: DeskRequest, unit: str, kind: str) -> str:

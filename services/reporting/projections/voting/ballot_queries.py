@@ -226,3 +226,10 @@ def _build_ballot(read: ReadSnapshot, row: Row) -> Ballot:
             value = {}
         fields[name] = value
     return Ballot(**fields)
+
+
+def awaited_repeats(read: ReadSnapshot, cycle: str) -> list[Row]:
+    """Return the annulled ballots whose questions have not been put again."""
+    in_order = sorted(read.rows(ballots, cycle=cycle), key=lambda row: row["position"] or 0)
+    latest = {row["about"]: row for row in in_order}
+    return [row for row in latest.values() if row["annulled"]]

@@ -187,3 +187,22 @@ async def test_two_deputies_stay_in_the_cells_that_named_them(office):
         "BB",
         "CC",
     ]
+
+
+async def test_an_annulled_election_is_the_chairs_to_enter_again(office):
+    with on(1, 4, NEW_YEAR):
+        await office.sign(YEAR | DECIDED)
+        await office.sign(OPENED | {"quy-che/nhu-nam-truoc": ""}, THIS_YEAR)
+        [ballot] = (one["ballot"] for one in await office.api("ballots") if one["about"] == "chair")
+        data = {"event": "ballot-opened", "item": {"ballot": ballot}, "reason": "Gõ nhầm"}
+        office.send([{"type": b.BallotEventWithdrawn.TYPE, "subject": CYCLE, "data": data}])
+        assert "Ghi lại kết quả bầu" in words(await page(office, "/ban-lam-viec/AA"))
+        assert "cử Cụm trưởng" not in words(await page(office, f"/ban-lam-viec/{office.code}"))
+
+
+@pytest.mark.parametrize(("number", "warns"), [(15, True), (16, False)])
+async def test_closing_the_scores_warns_of_a_report_that_still_has_time(office, number, warns):
+    with on(11, number):
+        review = await office.post("", RANKED | {"diem/ngay-chot": day("14/11")})
+        assert review.status_code == 200
+        assert ("không nộp được nữa" in review.text) == warns

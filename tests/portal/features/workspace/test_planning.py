@@ -22,6 +22,7 @@ from tests.portal.features.workspace.office import (
     scoring_table,
     text_of,
 )
+from tests.portal.features.workspace.year_end import MET, votes
 from tests.portal.support.open_desk import AUTHORITY
 
 LADDER = {"ladder": {"report": "yearly", "steps": [{"days": 0, "points": "10"}], "beyond": "0"}}
@@ -117,7 +118,7 @@ async def test_a_self_assessment_has_its_own_date_which_can_be_corrected(office)
 
 async def test_a_unit_needs_no_registration_to_score_itself_where_scores_are_agreed(office):
     await office.sign(SET_UP)
-    await office.sign({}, THIS_YEAR)
+    await office.sign({"lanh-dao/0": "AA"}, THIS_YEAR)
     unit, own = (
         office.unit("CC"),
         scores("tu-cham", CC=(60, 40)) | {"tu-cham/CC/thuong-nhap-thay": "5"},
@@ -164,6 +165,7 @@ async def test_a_new_criterion_needs_its_points_before_scoring_closes_again(rank
 
 async def test_the_second_year_is_one_signature_without_typing(office):
     await office.sign(RANKED | {"danh-hieu/co-bo/so-luong": "2", "danh-hieu/co-bo/he-so": "8,5"})
+    await office.sign(MET | votes("chair", DD=4))
 
     await office.sign({}, THIS_YEAR)
 
