@@ -563,7 +563,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by deploy/admin vault list. Opens the vault of personal data, which no service reads; see docs/operations.md.
+  # Run by deploy/admin vault list. Opens the vault of personal data, which only the caretaker also reads; see docs/operations.md.
   vault:
     <<: *guarded
     profiles: [vault]

@@ -43,7 +43,7 @@ NOT_RUN: Final = {
     "make down": "in the table of commands: what follows needs the stack; it is run with the lost database",
     "docker compose up": "it does not end; tests/deploy/fresh_clone.py runs it",
     "deploy/admin delete-volumes postgres-17-data": "it needs a stopped stack; it is run with the lost database",
-    "deploy/admin delete-volumes redis-data archive postgres-17-data evidence --yes": "it deletes the log; tests/deploy/not_root.py runs it",
+    "deploy/admin delete-volumes redis-data archive postgres-17-data evidence notifications --yes": "it deletes the log; tests/deploy/not_root.py runs it",
     "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
     "make -C ~/thidua server": "it is for thidua serve",
     "thidua log authority-keys": "a command's name",

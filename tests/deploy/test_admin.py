@@ -122,6 +122,8 @@ def test_a_link_has_the_address_that_people_open(tmp_path, variables, url):
         ),
         ("archive --yes", "yes", ["practice_archive"]),
         ("redis-data archive", "yes", []),
+        ("notifications --yes", "yes", ["practice_notifications"]),
+        ("notifications", "yes", []),
         ("thidua_redis-data", "yes", []),
         ("redis-data", "", []),
         ("", "yes", []),

@@ -38,8 +38,8 @@ class ClockNotCorrectedError(RejectError):
     Báo đồng hồ máy chủ đã đúng lại.
 
     Thời điểm nhận trong sổ không bao giờ lùi. Vì vậy, sau khi đồng hồ chạy nhanh, sự kiện mới vẫn mang ngày
-    tương lai và bị tính là muộn. Lệnh này cho thời điểm nhận theo lại đồng hồ. Chỉ dùng được khi đồng hồ nhảy
-    từ một tuần trở lên và tuần trước đó không có sự kiện nào.
+    tương lai và bị tính là muộn. Lệnh này cho thời điểm nhận theo lại đồng hồ. Chỉ dùng được khi ngày ghi sai
+    đầu tiên muộn hơn cả sự kiện liền trước lẫn hôm nay ít nhất một tuần.
     """
 )
 def correct_clock(
@@ -94,7 +94,7 @@ def correct_clock(
 
     Arrival times in the log never go backwards. After the clock has run ahead, new events therefore keep
     getting the future date and count as late. This command makes arrival times follow the clock again. It
-    works only if the clock jumped by a week or more, and no event arrived in the week before the jump.
+    works only if the first wrong date is at least a week after both the previous event and today.
     """
     now = WallClock().now()
     if not yes:
