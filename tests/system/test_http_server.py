@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 import redis
+from uvicorn.config import STARTUP_FAILURE
 
 from services.tools.runtime.processes import ALL
 from services.tools.scenarios.format import read_scenario
@@ -51,6 +52,29 @@ async def never_there():
 
 set_up("waiting")
 Server(uvicorn.Config(FastAPI(lifespan=lifespan), port=0, log_config=None)).run()
+"""
+
+BROKER_FAILS_TO_START = """
+import asyncio
+import uvicorn
+from faststream.asgi import AsgiFastStream
+from faststream.redis import RedisBroker
+from thidua.service.http_server import Server
+from thidua.service.logs import set_up
+
+listening = asyncio.Event()
+
+class SlowBroker(RedisBroker):
+    async def start(self):
+        await listening.wait()
+        raise TimeoutError
+
+async def notify():
+    listening.set()
+
+set_up("slow")
+app = AsgiFastStream(SlowBroker(), logger=None)
+Server(uvicorn.Config(app, port=0, log_config=None, callback_notify=notify)).run()
 """
 
 
@@ -94,6 +118,13 @@ def test_a_process_that_cannot_end_says_where_it_waits_and_goes() -> None:
     assert (told["event"], told["seconds"]) == ("not_stopped_in_time", LAST_SECONDS)
     assert LAST_SECONDS < STOP_SECONDS
     assert any("never_there" in place for place in told["waiting"])
+
+
+def test_a_process_whose_broker_fails_to_start_exits_so_that_it_is_restarted():
+    command = [sys.executable, "-c", BROKER_FAILS_TO_START]
+    result = subprocess.run(command, capture_output=True, timeout=PATIENCE, check=False)
+    assert result.returncode == STARTUP_FAILURE
+    assert b"Application startup complete" in result.stderr
 
 
 def test_a_publisher_who_waits_is_answered_and_every_process_leaves(box: Sandbox) -> None:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 import uvicorn
+from uvicorn.config import STARTUP_FAILURE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -41,6 +42,10 @@ class Server(uvicorn.Server):
         """Renew the ``Date`` header each second until shutdown. Uvicorn's own loop wakes ten times as often."""
         self._stopping = asyncio.Event()
         while not await self.on_tick(0):
+            if getattr(self.lifespan, "shutdown_failed", False):
+                # FastStream starts its subscribers after it has reported the start-up as complete. If one fails,
+                # uvicorn would go on serving a dead app, and no supervisor would restart the process.
+                raise SystemExit(STARTUP_FAILURE)
             with suppress(TimeoutError):
                 async with asyncio.timeout(1):
                     await self._stopping.wait()
