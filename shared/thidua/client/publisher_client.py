@@ -80,6 +80,9 @@ class Flushed:
     unsent: tuple[Item, ...]
     held: dict[str, str]
 
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "held", {name: str(why) for name, why in self.held.items()})
+
     @property
     def recorded(self) -> list[Item]:
         """The events that were recorded."""
@@ -322,7 +325,7 @@ class PublisherClient:
         return Flushed(
             tuple(item for item in items if item.state in IN_LOG),
             tuple(self.outbox.unsent),
-            {service: str(hold.summary) for service, hold in self._held.items()},
+            {service: hold.summary for service, hold in self._held.items()},
         )
 
     @contextmanager
