@@ -120,6 +120,7 @@ def publish(chair, clock):
 
 
 def open_with_a_late_arrival(chair, phones):
+    chair.go("Triệu tập hội nghị")
     chair.go("Màn hình hội nghị")
     chair.spent()
     chair.step.get_by_label("Đơn vị DD").select_option("absent")
@@ -291,6 +292,7 @@ def test_a_mistyped_paper_count_is_reviewed_annulled_and_entered_again(new_page,
             chair.signs("Xem lại kết quả")
             expect(review).to_contain_text(f"Được chọn: Đơn vị {winner}")
 
+        chair.go("Triệu tập hội nghị")
         chair.go("Màn hình hội nghị")
         chair.signs("Ký và khai mạc")
         chair.signs("Ký thông qua điểm và xếp hạng")
