@@ -40,7 +40,7 @@ class KeyIssuers:
 def _issuer_fault(event: Event) -> str | None:
     source = event.source
     match event.data:
-        case u.KeyRegistered(owner=owner) | u.InvitationIssued(owner=owner):
+        case u.KeyRegisteredV2(owner=owner) | u.InvitationIssued(owner=owner):
             if source == owner or source.startswith("/authorities/"):
                 return None
             return both(
@@ -56,7 +56,7 @@ def _added_kid(event: Event) -> str | None:
     match event.data:
         case (
             u.LogOpened(root_kid=kid)
-            | u.KeyRegistered(kid=kid)
+            | u.KeyRegisteredV2(kid=kid)
             | u.KeyRotated(new_kid=kid)
             | u.InvitationIssued(kid=kid)
         ):

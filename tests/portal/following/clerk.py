@@ -10,8 +10,6 @@ from lxml import html
 
 from services.portal.core.workspace.draft import Change, format_draft
 from tests.portal.following import answers
-from tests.support.clock import real_now
-from thidua.clock import local_day
 
 VISIBLE = "not(ancestor::details[not(@open)] or ancestor-or-self::*[@hidden])"
 _TO_DO = re.compile("Việc tiếp theo|Cần làm|Quy định chung cần ban hành")
@@ -53,11 +51,12 @@ def links_to_follow(page):
 class Clerk:
     """The person at one office's desk."""
 
-    def __init__(self, office, cluster, years, chance):
+    def __init__(self, office, cluster, years, chance, today):
         self.office = office
         self.cluster = cluster
         self.years = years
         self.chance = chance
+        self.today = today
         self.was_idle = False
 
     async def open(self, address, form=None):
@@ -89,7 +88,7 @@ class Clerk:
         for link in links:
             if link.is_task and _YEAR_END.match(link.text):
                 year = int(re.search(r"số 1, năm (?:học )?(\d{4})", link.text)[1])
-                assert local_day(real_now()) >= self.cluster.season(year), f"too early: {link}"
+                assert self.today() >= self.cluster.season(year), f"too early: {link}"
 
     async def _follow_one(self, page, seen):
         links = self.links(page)

@@ -64,7 +64,9 @@ class TwoYears:
 
     def _seat(self, office):
         if office.code != self.cluster.silent:
-            self.clerks[office.code] = Clerk(office, self.cluster, YEARS, self.chance)
+            self.clerks[office.code] = Clerk(
+                office, self.cluster, YEARS, self.chance, lambda: local_day(self.now)
+            )
 
     async def _enter_first_year(self):
         """Enter a past year in its tables, as Help advises: in January up to its ranking, later up to its proposals."""

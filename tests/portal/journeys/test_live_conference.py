@@ -316,7 +316,7 @@ def test_a_mistyped_paper_count_is_reviewed_annulled_and_entered_again(new_page,
         authority.page.locator("main form button.main:visible").first.click()
         authority.page.locator("#sign").click()
 
-        chair.sees("Lần bỏ phiếu trước đã bị hủy")
+        chair.sees("Cơ quan chủ trì đã hủy kết quả Cờ thi đua của Bộ: Gõ nhầm số phiếu")
         expect(chair.step.get_by_label("Đơn vị BB, tán thành")).to_be_empty()
         enter("CC", "BB")
         review.get_by_role("button", name="Ký và công bố").click()

@@ -180,7 +180,7 @@ def key_from_a_service(log):
 
 
 def key_from_another_unit(log):
-    log.add_key("HGI", "key-registered.v2", kid="LCA/9", owner="/units/LCA").open().finish()
+    log.add_key("HGI", "key-registered.v1", kid="LCA/9", owner="/units/LCA").open().finish()
 
 
 def invitation_from_a_service(log):
