@@ -31,8 +31,8 @@ class RecordUnreadableError(RejectError):
     """The genesis record is missing or lacks a required field."""
 
     remedy = both(
-        "Lấy lại founded.json từ bản sao khóa, hoặc nêu đúng --home.",
-        "Restore founded.json from the copy of the keys, or give the right --home.",
+        "Nếu chưa lập sổ, hãy khởi động hệ thống trước. Nếu đã lập, lấy lại founded.json từ bản sao khóa, hoặc nêu đúng --home.",
+        "If no log is set up yet, start the system first. Otherwise, restore founded.json from the copy of the keys, or give the right --home.",
     )
 
     def __init__(self, path: Path, fault: str) -> None:
