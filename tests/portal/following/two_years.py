@@ -154,6 +154,12 @@ class TwoYears:
             data = event["data"]
             if event["type"].split(".")[2] == "award-decided":
                 self.awarded.add((event["subject"], data["unit"], data["award"]))
+                # A unit's second award needs another notice, which on the same day has the same data.
+                self.signed -= {
+                    (signer, kind, subject, content)
+                    for signer, kind, subject, content in self.signed
+                    if "result-notified" in kind and data["unit"] in json.loads(content)["units"]
+                }
             if event["type"].split(".")[2] == "council-voted":
                 voted = {(event["subject"], unit, data["title"]) for unit in data["votes"]}
                 assert voted - self.awarded, f"{link} follows the decision"
