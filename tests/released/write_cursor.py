@@ -20,7 +20,8 @@ async def deliver_until(desk, cursor_file, is_last):
             raise ConnectionError
 
     with Feed(desk.url("")) as feed:
-        delivery = asyncio.create_task(_Delivery(feed, handle, cursor_file, "0").run())
+        # The handler fails while it catches up from the feed, so no stream is ever read.
+        delivery = asyncio.create_task(_Delivery(feed, handle, cursor_file, "0").run(stream=None))
         async with asyncio.timeout(60):
             await reached.wait()
         delivery.cancel()

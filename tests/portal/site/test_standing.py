@@ -81,7 +81,10 @@ async def test_the_board_marks_a_winner_whose_flag_was_taken_back(
 async def test_a_closed_year_asks_nobody_for_a_step_that_was_missed(
     tmp_path: Path, visit: Visit, closed: bool
 ) -> None:
-    events = [(MINISTRY, u.CycleClosed(reason="Giải thể"))] if closed else []
+    # An unrelated event brings the open year to November too, when the reports are in season.
+    events = [(MINISTRY, year_2020.unit("MOI", "Mới"))]
+    if closed:
+        events.append((MINISTRY, u.CycleClosed(reason="Giải thể")))
     year, own = await told(tmp_path, visit, *events, under=("", "/don-vi/LCA"))
     asks = ["Làm những việc còn lại" in own, "đang thực hiện" in year, "đến hết ngày" in year]
     assert asks == [not closed] * 3
