@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+import structlog
 
 from services.tools.servers.installer import InstallError, ensure_server
 from tests.support.library_caches import install_caches
@@ -136,6 +137,15 @@ def _play_scenario(scenario: Path, folder: Path) -> Iterator[Sandbox]:
     with sandbox(read_scenario(scenario), folder) as box:
         box.play()
         yield box
+
+
+@pytest.fixture(autouse=True)
+def logging_stays_unconfigured():
+    """``capture_logs`` leaves structlog marked as configured, and a later test's output would then have event lines."""
+    was_configured = structlog.is_configured()
+    yield
+    if not was_configured and structlog.is_configured():
+        structlog.reset_defaults()
 
 
 @pytest.fixture(autouse=True)
