@@ -109,7 +109,7 @@ def _take_turns(
                     others[STORE] = store.process.pid
                 system.start(*PROCESSES)
                 _wait_for_first_fingerprints(system)
-                if variant != release:
+                if variant != release and log.activations:
                     _activate_newest_rules(system, log.activations)
                 sample = _measure(system, others, log.load, sizes)
             samples[variant].append(sample)
