@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from faststream.redis import RedisBroker
 
+from thidua._cancellation import cancel_until_done
 from thidua._event_stream import EventStream
 from thidua._language import both
 from thidua.client.client_proof import ClientProof
@@ -93,8 +94,8 @@ def subscribe(
         await delivery.finish_event(stop_timeout)
         for task in running:
             if task.done() and (fault := task.exception()):
-                faults.append(fault)
-            task.cancel()
+                faults.append(fault)  # noqa: PERF401 - a comprehension would hide the condition
+        await cancel_until_done(running)
         feed.close()
 
     @app.after_shutdown

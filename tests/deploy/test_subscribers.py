@@ -304,7 +304,7 @@ import os
 from faststream import FastStream
 from faststream.redis import RedisBroker
 from thidua.subscriber import subscribe
-import asyncio, threading
+import asyncio, contextlib, threading
 
 app = FastStream(RedisBroker(os.environ["REDIS_URL"]))
 stopping = threading.Event()
@@ -320,6 +320,14 @@ async def coroutine(event):
 def hanging(event):
     function(event)
     threading.Event().wait()
+
+async def losing_cancellations(event):
+    # Before Python 3.12, every command of the Redis client can lose one.
+    await coroutine(event)
+    for _ in range(2):
+        with contextlib.suppress(asyncio.CancelledError):
+            await asyncio.Event().wait()
+    await asyncio.Event().wait()
 
 subscribe(app, "thu", {handler}, site_url=os.environ["SITE_URL"], cursor_file="cursor.txt", stop_timeout={seconds})
 """
@@ -362,6 +370,17 @@ async def test_a_stop_saves_the_cursor_of_the_current_event_unless_its_handler_h
             await until(lambda: "begun" in output(), output)
     last_begun = re.findall(r"begun (\S+)", output())[-1]
     assert (tmp_path / "cursor.txt").read_text() == {"hanging": "0"}.get(handler, last_begun)
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_a_service_stops_although_cancellations_are_lost(tmp_path):
+    output = (tmp_path / "output").read_text
+    source = HELD.format(handler="losing_cancellations", seconds=0.1)
+    with growing_log(tmp_path) as log, own_redis() as server:
+        async with serving_feed(log) as site, running_service(tmp_path, source, server.url, site):
+            await until(lambda: "begun" in output(), output)
+    assert (tmp_path / "cursor.txt").read_text() == "0"
 
 
 @pytest.mark.redis

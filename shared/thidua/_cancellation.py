@@ -1,0 +1,25 @@
+"""Cancellation that cannot be lost. Subscribers use it too, so it needs no library of the services."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING, Any, Final
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+REPEAT_SECONDS: Final = 0.5
+
+
+async def cancel_until_done(tasks: Collection[asyncio.Task[Any]]) -> None:
+    """
+    Cancel *tasks* repeatedly until all have finished.
+
+    One cancellation is not enough. Before Python 3.12, ``asyncio.wait_for`` swallows a cancellation that
+    arrives in the same loop iteration in which the awaitable completes (python/cpython#86296), and the Redis
+    client uses it for every command.
+    """
+    while running := [task for task in tasks if not task.done()]:
+        for task in running:
+            task.cancel()
+        await asyncio.wait(running, timeout=REPEAT_SECONDS)
