@@ -329,6 +329,13 @@ async def test_an_unknown_thing_is_a_problem_document_in_two_languages(
     assert "Traceback" not in answer.text
 
 
+@pytest.mark.parametrize(("path", "name"), [("/v1/outcome", "cycle"), ("/v1/receipt", "hash")])
+async def test_a_missing_parameter_is_named(path, name, client):
+    answer = await client.get(path)
+    assert answer.json()["detail_en"] == f"The request lacks the parameter “{name}”."
+    assert "None" not in answer.text
+
+
 async def test_nothing_can_be_written_through_the_api(client: httpx.AsyncClient) -> None:
     answer = await client.post("/v1/units", json={})
     assert answer.status_code == 405

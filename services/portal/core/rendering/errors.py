@@ -127,6 +127,18 @@ def require_found(value: Any, given: object) -> Any:
     return value
 
 
+def _missing_parameter(name: str) -> dict[str, Any]:
+    """Return the problem for a required parameter that is absent. Programs rely on its code, ``NOT_FOUND``."""
+    detail = f"Yêu cầu thiếu tham số “{name}”."
+    return problem(Code.NOT_FOUND, {"given": name}, path=name) | {
+        "detail": detail,
+        "detail_vi": detail,
+        "detail_en": f"The request lacks the parameter “{name}”.",
+        "fix_vi": f"Hãy thêm {name}=… vào địa chỉ.",
+        "fix_en": f"Add {name}=… to the address.",
+    }
+
+
 def add_error_handlers(
     app: FastAPI, render_page: Callable[[Request, dict[str, Any]], Response]
 ) -> None:
@@ -174,7 +186,10 @@ def add_error_handlers(
     @app.exception_handler(RequestValidationError)
     async def handle_malformed_request(request: Request, error: RequestValidationError) -> Response:
         first = error.errors()[0]
-        return not_found_response(request, first.get("input"), path=str(first["loc"][-1]))
+        name = str(first["loc"][-1])
+        if first["type"] == "missing":
+            return render_error_response(request, _missing_parameter(name))
+        return not_found_response(request, first.get("input"), path=name)
 
     @app.exception_handler(HTTPException)
     async def handle_unknown_page(request: Request, error: HTTPException) -> Response:
