@@ -51,4 +51,4 @@ async def told(
             Page.read((await reader.get(f"/nam/{CYCLE}{address}")).text).text for address in under
         ]
     engine.dispose()
-    return [re.sub(r" ([.,:)])", r"\1", page) for page in pages]
+    return [re.sub(r" ([.,:;)])", r"\1", page) for page in pages]

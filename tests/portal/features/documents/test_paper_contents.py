@@ -41,7 +41,7 @@ async def test_an_inspection_has_a_plan_and_minutes_that_are_a_form_until_it_is_
         f"{MINUTES}/sau",
     )
     listed, plan, held, form = await told(tmp_path, visit, *events, under=under)
-    assert "Biên bản kiểm tra phong trào đợt 1; đợt 2" in listed.replace(" ;", ";")
+    assert "Biên bản kiểm tra phong trào đợt 1; đợt 2" in listed
     assert "từ ngày 11 tháng 8 năm 2020. Địa điểm: Cao Bằng." in plan
     assert "Thời gian: ngày 12 tháng 8 năm 2020" in held
     assert "Hồ sơ chưa xếp theo tiêu chí. Xếp lại. 15/09/2020" in held
