@@ -29,6 +29,7 @@ TLS: Final = "TLS"
 BACKUP: Final = "Backup"
 LOST: Final = "When data is lost"
 TRIMMING: Final = "Trimming"
+FOLLOWING: Final = "Following an event"
 SPAN: Final = re.compile(r"`([^`\n]+)`")
 LOOKS: Final = re.compile(
     r"(deploy/admin|docker|make|curl|sudo|git|df|timedatectl|date|touch|rsync|SSL_CERT_FILE=\S+|thidua) "

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from contextlib import closing
 from typing import TYPE_CHECKING, Final
 
 from services.tools.scenarios.format import read_scenario
-from tests.deploy.manual import BACKUP, LOST, TLS, TRIMMING, run_manual
+from tests.deploy.manual import BACKUP, FOLLOWING, LOST, TLS, TRIMMING, run_block, run_manual
 from tests.deploy.proof import (
     check_guards,
     check_help,
@@ -17,9 +18,11 @@ from tests.deploy.proof import (
     play,
     require,
 )
+from tests.deploy.registrar import REGISTERED, UNIT
 from tests.deploy.stack import DEPLOY, OURS, STORES, Stack, StackError, get, run
 from tests.deploy.steps import Steps
 from tests.faults.tape import with_access
+from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import format_instant
 
 if TYPE_CHECKING:
@@ -76,8 +79,10 @@ def _prove_the_manual(stack: Stack, scenario: Scenario, steps: Steps, root: Sign
     with steps.step("the manual: backup, and every day") as notes:
         # Back up first, because the daily check looks for the latest backup.
         count = run_manual(stack, folder, only=BACKUP)
-        count += run_manual(stack, folder, but=(TLS, LOST, BACKUP, TRIMMING))
+        count += run_manual(stack, folder, but=(TLS, LOST, BACKUP, TRIMMING, FOLLOWING))
         notes.append(f"{count} commands")
+    with steps.step("the manual: an event is found in the processes' logs"):
+        _follow_event(stack, root)
     before = stack.entries()
     with steps.step("stopped, and up again: the same log, founded once") as notes:
         stack.compose("down")
@@ -101,6 +106,20 @@ def _prove_the_manual(stack: Stack, scenario: Scenario, steps: Steps, root: Sign
         stack.up()
         check_outcome(stack, scenario)
         notes.append(_check_trimmed(stack, before))
+
+
+def _follow_event(stack: Stack, root: SigningKey) -> None:
+    """Send an event with the manual's ID to the wrong log, so that it leaves a line but no entry."""
+    event_id = "bao-cao-2027"
+    authority = stack.setup.authority.code
+    publisher = Publisher(
+        "sandbox/other/p0", f"/authorities/{authority}", f"{authority}/root", root
+    )
+    data = {"unit": "DVA", "name_vi": "Sở DVA", "province": "DVA", **UNIT}
+    with closing(DoorClient(stack.door_url)) as door:
+        door.send(publisher.sign(REGISTERED, authority, data, event_id=event_id))
+    found = run_block(stack, f"grep {event_id}")
+    require("event_not_admitted" in found, found)
 
 
 def _check_refused_without_volume(stack: Stack) -> str:
