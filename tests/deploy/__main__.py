@@ -23,6 +23,7 @@ from tests.deploy.lost_machine import prove_lost_machine
 from tests.deploy.named_faults import prove_named_faults
 from tests.deploy.not_root import prove_not_root
 from tests.deploy.plain_compose import prove_plain_compose
+from tests.deploy.recoveries import prove_recoveries
 from tests.deploy.second_checkout import prove_second_checkout
 from tests.deploy.stack import Stack
 from tests.deploy.steps import Steps
@@ -39,6 +40,7 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
+    "recoveries": partial(prove_recoveries, release="4137f1e7"),
     "named-faults": prove_named_faults,
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,

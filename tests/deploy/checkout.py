@@ -79,10 +79,14 @@ class Checkout:
         script = f"set -euo pipefail\n{sudo}\ncd {self.folder}\n{text}"
         return run(*user, "bash", "-c", script, environment=environment, seconds=1200)
 
+    def root_key(self) -> SigningKey:
+        """Return the authority's root key."""
+        pem = self.run("sudo cat deploy/secrets/founding/keys/root.pem")
+        return SigningKey.from_pem(pem.encode())
+
     def register_unit(self, unit: str) -> None:
         """Register a unit, to check that the write path works."""
-        pem = self.run("sudo cat deploy/secrets/founding/keys/root.pem")
-        register(self.stack, SigningKey.from_pem(pem.encode()), unit)
+        register(self.stack, self.root_key(), unit)
 
     def entries(self) -> list[bytes]:
         """Return every log entry as served by the reporting API."""

@@ -26,6 +26,7 @@ from thidua.client.evidence import DownloadStatement, say
 from thidua.client.uploads import EvidenceClient, NotTakenError
 from thidua.clock import format_instant
 from thidua.excel.container import MAX_FILE
+from thidua.signing import SigningKey
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -62,12 +63,23 @@ def prove_large_uploads(stack: Stack, steps: Steps) -> None:
 
 def start_year(stack: Stack, *, access: str) -> Publisher:
     """Start the stack, play the seed year up to its first report, and return the authority as a publisher."""
+    stack.access = access
+    stack.founded_at = founding_time()
+    stack.up()
+    return play_until_first_report(stack, stack.root_key())
+
+
+def founding_time() -> str:
+    """Return the time at which a log for the seed year must be founded."""
+    return format_instant(read_scenario(SEED).lines[0].arrival_time)
+
+
+def play_until_first_report(stack: Stack, root_key: SigningKey) -> Publisher:
+    """Play the start of the seed year on a running stack, and return the authority as a publisher."""
     year = read_scenario(SEED)
     end = next(at for at, line in enumerate(year.lines) if "report-submitted" in line.type)
-    stack.access, stack.founded_at = access, format_instant(year.lines[0].arrival_time)
-    stack.up()
     kid, source = f"{AUTHORITY}/root", f"/authorities/{AUTHORITY}"
-    root = Publisher(year.setup.origin, source, kid, stack.root_key())
+    root = Publisher(year.setup.origin, source, kid, root_key)
     with closing(DoorClient(stack.door_url)) as door:
         door.sign_in(root)
         start = replace(year, lines=year.lines[:end], numbers=year.numbers[:end])
