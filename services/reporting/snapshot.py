@@ -155,7 +155,7 @@ class ReadSnapshot:
         names = self._stored_columns(table)
         result = self._execute(table, names, equals)
         rows = [dict(zip(names, row, strict=True)) for row in result.all()]
-        rows.sort(key=itemgetter(*(column.name for column in table.primary_key)))
+        rows.sort(key=_primary_key_getter(table))
         if len(names) == len(table.columns):
             return [*rows]
         return [self._fill_missing_columns(table, row) for row in rows]
@@ -177,9 +177,7 @@ class ReadSnapshot:
         )
 
     def _stored_columns(self, table: Table) -> tuple[str, ...]:
-        # A generation from an older release may lack newer columns.
-        known = table.columns.keys()
-        return tuple(name for name in self._columns[table.name] if name in known)
+        return _known_columns(table, tuple(self._columns[table.name]))
 
     def _select(self, table: Table, equals: dict[str, object]) -> Select[Any]:
         generation_table = self.table(table)
@@ -203,6 +201,18 @@ def _equality_conditions(
         else:
             conditions.append(column == value)
     return conditions
+
+
+@lru_cache(maxsize=1024)
+def _known_columns(table: Table, stored: tuple[str, ...]) -> tuple[str, ...]:
+    # A generation from an older release may lack newer columns.
+    known = table.columns.keys()
+    return tuple(name for name in stored if name in known)
+
+
+@lru_cache(maxsize=1024)
+def _primary_key_getter(table: Table) -> Callable[[Row], Any]:
+    return itemgetter(*(column.name for column in table.primary_key))
 
 
 @lru_cache(maxsize=1024)

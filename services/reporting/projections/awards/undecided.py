@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 from datetime import date
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from operator import itemgetter
+from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
 from services.reporting.projections.awards.award_queries import council_sessions
 from services.reporting.projections.awards.awards import (
@@ -32,6 +33,9 @@ if TYPE_CHECKING:
 
     from services.reporting.snapshot import ReadSnapshot
 
+_PROPOSAL: Final = itemgetter("cycle", "unit", "title")
+_AWARD: Final = itemgetter("cycle", "unit", "award")
+
 
 class UndecidedProposal(NamedTuple):
     """
@@ -49,13 +53,12 @@ class UndecidedProposal(NamedTuple):
 
 def undecided_proposals(read: ReadSnapshot, cycles: set[str]) -> list[UndecidedProposal]:
     """Return the undecided proposals of *cycles*, with one query per table however many there are."""
-    proposed = set(read.values(proposals, "cycle", "unit", "title", cycle=cycles))
-    decided = read.values(awards, "cycle", "unit", "award", cycle=cycles)
+    proposed = set(map(_PROPOSAL, read.preload(proposals, "cycle", cycles)))
+    decided = map(_AWARD, read.preload(awards, "cycle", cycles))
     waiting: dict[str, list[UndecidedProposal]] = defaultdict(list)
     for cycle, unit, title in sorted(proposed.difference(decided)):
         waiting[cycle].append(UndecidedProposal(cycle, unit, title))
     for table in (
-        awards,
         state_titles,
         dossiers,
         council_votes,
