@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Final, Literal
 from services.portal.core.desk.blocked_tasks import blocked_tasks
 from services.portal.core.desk.task_cells import task_path
 from services.portal.core.rendering.paging import ListPage, paginate
+from services.portal.features.home.cycle_cache import CycleCache
 from services.portal.features.home.idle_chores import idle_chores
 from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.name_order import name_key
-from services.reporting.projections.log.timeline import subjects_after_position
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.year.board import read_progress_boards
@@ -21,7 +21,6 @@ from services.reporting.projections.year.cycles import Cycle, cycles
 from services.reporting.stages import read_stages
 from services.reporting.unused_steps import unused_steps
 from thidua.clock import local_day
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 from thidua.contracts.units import DeadlineExtended
 from thidua.deciding.duties import YEARS
@@ -106,44 +105,37 @@ class Overview:
     page: ListPage[ClusterProgress]
 
 
-class OverdueCycleCache:
-    """
-    A cache of which cycles have something overdue, because finding out needs each cycle's progress board.
-
-    A new log entry about a cluster invalidates all years of that cluster. A change to the authority's
-    registry, or a new day, invalidates the whole cache.
-    """
+class OverviewCache:
+    """The facts by which the overview sorts and filters all clusters."""
 
     def __init__(self) -> None:
-        self._latest: tuple[object, int, Mapping[str, bool]] = (None, 0, {})
+        self._work: CycleCache[Counter[str] | None] = CycleCache()
+        self._overdue: CycleCache[bool] = CycleCache()
+
+    def pending_work(self, request: DeskRequest, known: Sequence[Cycle]) -> dict[str, Counter[str]]:
+        """Count the authority's tasks by kind, for each recent cycle that has any."""
+        first_year = local_day(request.now).year - YEARS
+        recent = {cycle.cycle: cycle for cycle in known if cycle.year >= first_year}
+        idle = idle_chores(request)
+
+        def count(subjects: Sequence[str]) -> list[Counter[str] | None]:
+            missing = [recent[subject] for subject in subjects]
+            counted = count_pending_authority_tasks(request.read, missing, idle)
+            return [counted.get(subject) for subject in subjects]
+
+        work = self._work.get(request.read, list(recent), count, depends_on=(first_year, idle))
+        return {subject: counts for subject, counts in work.items() if counts}
 
     def overdue_rows(self, request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterRow]:
         """Return those overview rows whose cluster has a unit or chair with an overdue step."""
-        read = request.read
-        key = (read.generation, read.is_earlier, local_day(request.now))
-        cached_key, position, cached = self._latest
-        flags: dict[str, bool] = {}
-        if key == cached_key and position <= read.position:
-            changed = {
-                _cluster_of_cycle(subject) for subject in subjects_after_position(read, position)
-            }
-            if "" not in changed:
-                flags = {
-                    name: flag
-                    for name, flag in cached.items()
-                    if _cluster_of_cycle(name) not in changed
-                }
-        if missing := [row.cycle for row in rows if row.cycle not in flags]:
-            boards = read_progress_boards(read, missing, request.now)
-            flags.update(zip(missing, map(_has_overdue_step, boards), strict=True))
-        self._latest = key, read.position, flags
+
+        def check(subjects: Sequence[str]) -> list[bool]:
+            boards = read_progress_boards(request.read, subjects, request.now)
+            return [_has_overdue_step(board) for board in boards]
+
+        subjects = [row.cycle for row in rows]
+        flags = self._overdue.get(request.read, subjects, check, depends_on=local_day(request.now))
         return [row for row in rows if flags[row.cycle]]
-
-
-def _cluster_of_cycle(subject: str) -> str:
-    """Return a cycle's ``<authority>/<cluster>``, or an empty string for a registry."""
-    parsed = parse_subject(subject)
-    return parsed.cluster_path if parsed.is_cycle else ""
 
 
 def _has_overdue_step(board: Board) -> bool:
@@ -155,7 +147,7 @@ def cluster_overview(
     year: int | None,
     state: StateFilter,
     page_number: int,
-    cache: OverdueCycleCache,
+    cache: OverviewCache,
 ) -> Overview:
     """
     Return an authority's overview of its clusters in a year, by default the current one.
@@ -164,8 +156,7 @@ def cluster_overview(
     """
     today, read = local_day(request.now), request.read
     known = [Cycle(*row) for row in read.values(cycles, *Cycle.__slots__, authority=request.code)]
-    recent = [cycle for cycle in known if cycle.year >= today.year - YEARS]
-    work = count_pending_authority_tasks(read, recent, idle_chores(request))
+    work = cache.pending_work(request, known)
     waiting = Counter(cycle.year for cycle in known if cycle.cycle in work)
     year = year or _default_year(request.ledger.registry(request.code), known, today)
     rows = _cluster_rows(request, year, known, work)

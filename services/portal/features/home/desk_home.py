@@ -15,7 +15,7 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.home.cluster_overview import (
-    OverdueCycleCache,
+    OverviewCache,
     StateFilter,
     cluster_overview,
 )
@@ -79,8 +79,8 @@ class _HomePages(DeskPages):
     """The handlers for one language."""
 
     @cached_property
-    def _overdue_cache(self) -> OverdueCycleCache:
-        return OverdueCycleCache()
+    def _overview_cache(self) -> OverviewCache:
+        return OverviewCache()
 
     def show_unit_selection(self, search: SearchText = "", page: PageNumber = 1) -> Response:
         """Render the page on which users select their unit or authority."""
@@ -161,7 +161,7 @@ class _HomePages(DeskPages):
             f"{ROOT}/{code}",
             request,
             registry=request.ledger.registry(code),
-            overview=cluster_overview(request, year, state, page, self._overdue_cache),
+            overview=cluster_overview(request, year, state, page, self._overview_cache),
             state=state,
             latest_result=latest_result_position(request.read, authority=code),
             hand_overs=hand_overs(request, clusters)
