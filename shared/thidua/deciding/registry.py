@@ -61,7 +61,10 @@ class Name:
 
 def name_on(names: Sequence[Name], day: date) -> Name:
     """Return the one of a unit's *names*, oldest first, that it has on *day*. Before it exists, that is the first."""
-    return next((name for name in reversed(names) if name.valid_from <= day), names[0])
+    for name in reversed(names):
+        if name.valid_from <= day:
+            return name
+    return names[0]
 
 
 @dataclass(frozen=True)
