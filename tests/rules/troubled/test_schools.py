@@ -57,3 +57,11 @@ async def test_the_reward_of_a_revoked_commendation_is_marked(site):
 async def test_a_unit_that_declined_the_pledge_has_no_targets(site):
     assert "ít nhất 98%" in await text(site, f"{YEAR}/van-ban/bao-cao-6-thang/LQ")
     assert "ít nhất 98%" not in await text(site, f"{YEAR}/van-ban/bao-cao-6-thang/TP")
+
+
+async def test_the_minutes_list_a_consent_by_their_own_ranking_and_not_by_a_later_one(site):
+    ranking = await text(site, f"{YEAR}/van-ban/xep-hang/ca-nam")
+    minutes = await text(site, f"{YEAR}/van-ban/bien-ban-hoi-nghi/tk")
+    consent = minutes.partition("thống nhất đề nghị tặng cho")[2]
+    assert ranking.index("Hùng Vương") < ranking.index("Võ Thị Sáu")
+    assert consent.index("Võ Thị Sáu") < consent.index("Hùng Vương")

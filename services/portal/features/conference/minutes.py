@@ -37,7 +37,7 @@ from services.reporting.projections.conference.conference_records import read_vo
 from services.reporting.projections.conference.conferences import conferences, list_conferences
 from services.reporting.projections.log.corrections import item_events
 from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.outdated import annulments
 from thidua.contracts.ballots import BallotOpened, ConferenceClosed
@@ -250,9 +250,24 @@ def _discussion_agenda_item(data: DocumentData, conference: Conference) -> _Agen
     return _AgendaItem("Thảo luận", blocks, [])
 
 
-def _scores_agenda_item(data: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
+def _agreed_ranking(data: DocumentData, conference: Conference) -> Ranking | None:
     version = conference.ranking_approved or conference.ranking_accepted
-    ranked = find_ranking(data.read, data.cycle, version) if version else None
+    if not version:
+        return None
+    return find_ranking(data.read, data.cycle, version)
+
+
+def _sort_by_agreed_rank(data: DocumentData, conference: Conference, units: list[str]) -> list[str]:
+    """Sort *units* by the ranking that the minutes print, so that a later ranking does not change the minutes."""
+    ranked = _agreed_ranking(data, conference)
+    if ranked is None:
+        return units
+    ranks = {row.unit: row.rank for row in ranked.rows}
+    return sorted(units, key=lambda unit: ranks.get(unit, sys.maxsize))
+
+
+def _scores_agenda_item(data: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
+    ranked = _agreed_ranking(data, conference)
     if ranked is None:
         return _AgendaItem(SCORES_TITLE, [], [])
     blocks: list[Block] = [
@@ -284,11 +299,11 @@ def _awards_agenda_item(
         blocks += describe_ballot(data, ballot)
         chosen.setdefault(ballot.about, []).extend(winners(ballot))
     agreed: dict[str, list[str]] = {}
-    # The order of the proposals stays when a later ranking exchanges two units.
-    for award in sorted(data.proposed_awards, key=lambda one: one.proposal_position or 0):
+    for award in data.proposed_awards:
         if award.ballot is None and (award.proposal_position or 0) in entries:
             agreed.setdefault(award.award, []).append(award.unit)
-    for title, units in agreed.items():
+    for title, proposed in agreed.items():
+        units = _sort_by_agreed_rank(data, conference, proposed)
         text = (
             f"Hội nghị thống nhất đề nghị tặng cho {data.join_unit_names(units)}, không bỏ phiếu."
         )
