@@ -45,6 +45,7 @@ class Postbox:
     killed: int = 0
     struck: list[str] = field(default_factory=list)
     faults: list[str] = field(default_factory=list)
+    _delivered: set[str] = field(default_factory=set)
     _arrivals: dict[str, datetime] = field(default_factory=dict)
 
     def publish(self, body: bytes, head: Mapping[str, str]) -> tuple[int, bytes]:
@@ -58,20 +59,29 @@ class Postbox:
         if client is not None:
             self.killed += 1
             if self.killed % 2:
-                self._forward("POST", "/v1/events", content=body, headers=headers)
+                self._deliver(tokens, body, headers)
             client.kill()
             client.wait()
             return 0, b""
-        waiting = self.blows.get(read_envelope(tokens[0].payload).type)
-        blow = waiting.pop(0) if waiting else None
-        if blow is None:
-            return self._forward("POST", "/v1/events", content=body, headers=headers)
-        striking = threading.Thread(target=self._inject_failure, args=(blow, tokens[0].kid))
+        return self._deliver(tokens, body, headers)
+
+    def _deliver(self, tokens, body, headers):
+        striking = threading.Thread(target=self._inject_failures, args=(tokens,))
         striking.start()
         try:
             return self._forward("POST", "/v1/events", content=body, headers=headers)
         finally:
             striking.join()
+
+    def _inject_failures(self, tokens):
+        """Count each event once, because how a client batches and repeats its events depends on timing."""
+        for token in tokens:
+            if token.hash in self._delivered:
+                continue
+            self._delivered.add(token.hash)
+            waiting = self.blows.get(read_envelope(token.payload).type)
+            if waiting and (blow := waiting.pop(0)):
+                self._inject_failure(blow, token.kid)
 
     def ask(self, path: str, head: Mapping[str, str]) -> tuple[int, bytes]:
         """Forward a GET request to the door or the archive and return the response."""
