@@ -1,5 +1,7 @@
 """A public name is supported for good, so none is added by accident."""
 
+from importlib import import_module
+
 import pytest
 
 import thidua
@@ -8,6 +10,7 @@ from tests.released.listings import read_listing
 from tests.released.opened import RELEASED
 from tests.shared.exported_events import exported
 from thidua.contracts import CONTRACTS
+from thidua.former_names import MOVED
 
 pytestmark = pytest.mark.slow
 
@@ -26,6 +29,11 @@ def test_the_package_exports_exactly_the_listed_names():
 
 def test_every_public_name_is_released_or_listed():
     known = ADDED | {f"thidua.events.{name}" for name in exported()}
+    for former in MOVED:
+        path, _, name = former.partition(":")
+        if name:
+            # Any earlier import of the former module has added this name to its successor.
+            known.add(f"{import_module(path).__name__}.{name}")
     for release in RELEASED:
         for path, names in read_listing(release, "library").items():
             known.update(f"{path}.{name}" for name in names)
