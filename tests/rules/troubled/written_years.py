@@ -7,9 +7,13 @@ from tests.portal.support.open_desk import OpenDesk
 from tests.snapshots.texts import page_text
 
 
+def read_year(name):
+    return read_scenario(Path(__file__).with_name(f"{name}.jsonl"))
+
+
 def site_on(name, tmp_path_factory):
     """Play all but the last line of a scenario, so that its year is still open."""
-    scenario = read_scenario(Path(__file__).with_name(f"{name}.jsonl"))
+    scenario = read_year(name)
     return OpenDesk(
         tmp_path_factory.mktemp(name), lambda line: line is scenario.lines[-1], scenario
     )
