@@ -19,7 +19,7 @@ from pydantic import ValidationError
 
 from thidua._language import both, concat
 from thidua.cli._help import command_help
-from thidua.cli.answers import KeyFile, Kid, LostLettersError, Origin, Source, identity
+from thidua.cli.answers import KeyFile, Kid, LostLettersError, Origin, identity
 from thidua.cli.keys import write_new
 from thidua.client.personal_data import (
     REF_BYTES,
@@ -58,6 +58,19 @@ class NoValueError(RejectError):
 
     def __init__(self, fault: str) -> None:
         super().__init__(concat(both("đầu vào chuẩn", "standard input"), ": ", fault))
+
+
+class _NotAUnitError(RejectError):
+    """The publisher is not a unit. The log accepts an erasure only under the unit that the name belongs to."""
+
+    remedy = both(
+        "Đơn vị của người đó chạy lệnh này bằng khóa của mình, ví dụ với --source /units/LCA.",
+        "Ask the person's unit to run this command with its own key, for example with --source /units/LCA.",
+    )
+
+    def __init__(self, source: str) -> None:
+        fault = both("chỉ đơn vị mới lập được cam kết", "only a unit can make a commitment")
+        super().__init__(concat(f"--source {source}: ", fault))
 
 
 def _read_value() -> str:
@@ -124,7 +137,13 @@ def commit_person(
     ] = "kho dữ liệu cá nhân",
     key_file: KeyFile = None,
     kid: Kid = None,
-    source: Source = None,
+    source: Annotated[
+        str | None,
+        typer.Option(
+            help=both("Đơn vị của người đó: /units/LCA.", "The person's unit: /units/LCA."),
+            envvar="THIDUA_SOURCE",
+        ),
+    ] = None,
     origin: Origin = None,
 ) -> None:
     """
@@ -134,6 +153,9 @@ def commit_person(
     """
     settings = identity(key_file=key_file, kid=kid, source=source, origin=origin)
     key = settings.key()
+    publisher = settings.need("source")
+    if not publisher.startswith("/units/"):
+        raise _NotAUnitError(publisher)
     value = _read_value()
     if "\0" in value:
         raise DisclosureError("rows/0/value", "NUL")
@@ -141,7 +163,7 @@ def commit_person(
     day: date = keep_until.date()
     row: dict[str, Any] = {
         "ref": ref,
-        "unit": settings.need("source").removeprefix("/units/"),
+        "unit": publisher.removeprefix("/units/"),
         "subject": subject,
         "field": field,
         "salt": encode_base64url(salt),
@@ -154,7 +176,7 @@ def commit_person(
         disclosure = Disclosure(
             v=1,
             aud=settings.need("origin"),
-            by=settings.need("source"),
+            by=publisher,
             to=to,
             basis=basis,
             rows=(DisclosedRow.model_validate(row),),

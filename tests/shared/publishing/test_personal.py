@@ -30,12 +30,14 @@ def commit(tmp_path: Path) -> Callable[..., Result]:
     key.write_bytes(KEY.to_pem())
     words = ["personal", "commit", str(tmp_path / "person.jws"), "--keep-until", "2027-12-31"]
     words += ["--basis", "Điều 13", "--key-file", str(key), "--kid", "LCA/1"]
-    words += ["--source", "/units/LCA", "--origin", "so.example.vn/p0"]
+    words += ["--origin", "so.example.vn/p0"]
 
-    def run(said: str | bytes = NAME, subject: str = "BVHTTDL") -> Result:
+    def run(
+        said: str | bytes = NAME, subject: str = "BVHTTDL", source: str = "/units/LCA"
+    ) -> Result:
         raw = said if isinstance(said, bytes) else said.encode()
         return CliRunner().invoke(
-            app_for(words[0]), [*words, "--subject", subject], input=raw + b"\n"
+            app_for(words[0]), [*words, "--subject", subject, "--source", source], input=raw + b"\n"
         )
 
     return run
@@ -84,6 +86,12 @@ def test_what_cannot_be_handed_in_is_named_and_no_file_is_written(
     commit: Callable[..., Result], tmp_path: Path, said: str, subject: str
 ) -> None:
     assert isinstance(commit(said, subject).exception, DisclosureError)
+    assert not (tmp_path / "person.jws").exists()
+
+
+def test_an_authority_is_told_that_only_a_unit_makes_a_commitment(commit, tmp_path):
+    error = commit(source="/authorities/BVHTTDL").exception
+    assert "only a unit can make a commitment" in str(error)
     assert not (tmp_path / "person.jws").exists()
 
 
