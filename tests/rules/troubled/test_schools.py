@@ -7,7 +7,8 @@ before that year begins, and Lê Quý Đôn is renamed.
 
 import pytest
 
-from tests.rules.troubled.written_years import site_on, text
+from tests.portal.support.open_desk import OpenDesk
+from tests.rules.troubled.written_years import read_year, site_on, text
 
 YEAR = "/nam/SGD/C3/2025"
 NEXT = "/nam/SGD/C3/2026"
@@ -65,3 +66,18 @@ async def test_the_minutes_list_a_consent_by_their_own_ranking_and_not_by_a_late
     consent = minutes.partition("thống nhất đề nghị tặng cho")[2]
     assert ranking.index("Hùng Vương") < ranking.index("Võ Thị Sáu")
     assert consent.index("Võ Thị Sáu") < consent.index("Hùng Vương")
+
+
+async def test_a_later_ranking_that_breaks_a_tie_does_not_change_the_minutes(tmp_path):
+    year = read_year("schools")
+    [rulebook] = [line for line in year.lines if ".rulebook-adopted." in line.type]
+    rulebook.data["ties"] = [{"by": "conference"}]
+    penalty, correction = (line for line in year.lines if ".points-adjusted." in line.type)
+    penalty.data["points"] = "2"
+    correction.data["points"] = "1"
+    site = OpenDesk(tmp_path, lambda line: ".dossier-submitted." in line.type, year)
+    ranking = await text(site, f"{YEAR}/van-ban/xep-hang/ca-nam")
+    minutes = await text(site, f"{YEAR}/van-ban/bien-ban-hoi-nghi/tk")
+    consent = minutes.partition("thống nhất đề nghị tặng cho")[2]
+    assert ranking.index("Võ Thị Sáu") < ranking.index("Hùng Vương")
+    assert consent.index("Hùng Vương") < consent.index("Võ Thị Sáu")

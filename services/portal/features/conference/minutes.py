@@ -262,8 +262,8 @@ def _sort_by_agreed_rank(data: DocumentData, conference: Conference, units: list
     ranked = _agreed_ranking(data, conference)
     if ranked is None:
         return units
-    ranks = {row.unit: row.rank for row in ranked.rows}
-    return sorted(units, key=lambda unit: ranks.get(unit, sys.maxsize))
+    places = {row.unit: place for place, row in enumerate(ranked.rows)}
+    return sorted(units, key=lambda unit: places.get(unit, sys.maxsize))
 
 
 def _scores_agenda_item(data: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
