@@ -403,6 +403,17 @@ def test_a_comma_or_tab_inside_a_name_is_not_a_separator(text, names):
     assert [unit.name for unit in read_list(text.encode()).units] == names
 
 
+def test_semicolons_between_a_clusters_members_do_not_separate_columns():
+    text = "TT,Cụm thi đua,Đơn vị\nI,Cụm 1,Xã A; Xã B\nII,Cụm 2,Xã C; Xã D"
+    names = [unit.name for unit in read_list(text.encode()).units]
+    assert names == ["Xã A", "Xã B", "Xã C", "Xã D"]
+
+
+def test_decimal_commas_in_every_line_do_not_separate_columns():
+    [grid] = parse_grids("Xã A;1,5\nXã B;2,5\nTổng 4,0".encode())
+    assert grid.rows[0] == ("Xã A", "1,5")
+
+
 def test_a_legacy_font_is_converted():
     assert read_list("Së V¨n hãa Lµo Cai".encode()).units[0].name == "Sở Văn hóa Lào Cai"
     raw = docx(
