@@ -190,7 +190,8 @@ def _detect_separator(lines: list[str]) -> str:
         ";": sum(";" in line for line in lines),
         ",": sum(is_regular or bool(re.search(r",(?! )", line)) for line in lines),
     }
-    if counts[","] > counts[";"] and ";" not in lines[0]:
+    with_column_comma = sum(bool(re.search(r",(?![ \d])", line)) for line in lines)
+    if with_column_comma > counts[";"] and ";" not in lines[0]:
         # Semicolons that the heading lacks belong to lists inside cells, such as a cluster's members.
         del counts[";"]
     common = (

@@ -414,6 +414,11 @@ def test_decimal_commas_in_every_line_do_not_separate_columns():
     assert grid.rows[0] == ("Xã A", "1,5")
 
 
+def test_a_comma_in_the_title_does_not_turn_decimal_commas_into_separators():
+    [grid] = parse_grids("Điểm quý I,II\nXã A;1,5\nXã B;2,5".encode())
+    assert grid.rows[1] == ("Xã A", "1,5")
+
+
 def test_a_legacy_font_is_converted():
     assert read_list("Së V¨n hãa Lµo Cai".encode()).units[0].name == "Sở Văn hóa Lào Cai"
     raw = docx(
