@@ -23,6 +23,7 @@ COMMITS: Final = {
     "0.7.0": "a22ae6d2",
     "0.8.0": "9011f49c",
     "0.9.0": "4137f1e7",
+    "0.10.0": "2a5b6284",
 }
 LAST_RELEASE: Final = [*COMMITS][-1]
 MOST_GROWTH: Final = 1.1
