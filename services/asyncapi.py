@@ -216,10 +216,11 @@ def _reader_operations(process: str, spec: Json) -> Iterable[tuple[str, str, str
     channel_of = {key: name for name, (key, _, _) in _CHANNELS.items()}
     for title, operation in spec["operations"].items():
         channel = spec["channels"][unquote(operation["channel"]["$ref"].rsplit("/", 1)[-1])]
-        reader = title.partition(":")[0]
+        # FastStream's own title begins with the stream, and one of ours with the reader's name.
+        reader = title.partition(channel["address"])[0].removesuffix(":")
         name = channel_of[channel["address"]]
         yield (
-            process if reader == FOLLOW else reader,
+            process if reader in ("", FOLLOW) else reader,
             operation["action"],
             name,
             channel["description"],

@@ -10,7 +10,7 @@ from services.archive.metrics import ArchiveMetrics
 from services.archive.settings import ReportingSettings
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
-from services.reporting.app import connect_projector
+from services.reporting.app import add_subscriber
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from services.reporting.metrics import ProjectorMetrics
 
@@ -28,7 +28,7 @@ def create_app(settings: ReportingSettings | None = None) -> FastAPI:
     )
     metrics = ReportingMetrics()
     metrics.watch_disk(settings.monitored_directories)
-    projecting = connect_projector(side, engine, settings.archive_dir, metrics)
+    projecting = add_subscriber(side, engine, settings.archive_dir, metrics)
     sealed = ArchiveComponent(side, engine, settings, metrics, lambda: projecting.position)
     process = LogConsumerProcess("reporting", side, engine, (projecting, sealed), metrics)
     app = process.create_app()

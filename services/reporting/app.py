@@ -1,122 +1,64 @@
-"""Assembly of the projector, the process that applies the event log to the read models and alone writes them."""
+"""
+The reporting service: it projects the log into the SQL read models, and alone writes them.
+
+It gets every entry, among them *report submitted*, *vote cast*, *chair elected* and *pledge signed*. The
+handlers of each event type are in ``projections/``.
+"""
 
 from __future__ import annotations
 
 import asyncio
-import time
-from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from fastapi import FastAPI
-from sqlalchemy.exc import OperationalError
+from faststream.redis import StreamSub
+from sqlalchemy import Engine
 
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.projector import (
-    Backlog,
-    DatabaseUnavailableError,
-    Projector,
-    follow_entries,
-)
+from services.reporting.projector import Projector
+from services.reporting.projector_component import ProjectorComponent
+from services.reporting.rebuild import BATCH_SIZE
 from services.reporting.settings import ArchiveReaderSettings
-from services.reporting.trimmed_entries import project_trimmed_entries
+from thidua.service._decoders import decode_log_entries
+from thidua.service._in_order import BATCHES, OrderedReader, OrderedRouter
+from thidua.service.tracing import traced
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from faststream.redis import RedisBroker
-    from sqlalchemy import Engine
-
-    from thidua.log.redis_log import RedisLog
-    from thidua.service._background import BackgroundTask
-    from thidua.service.stream_reader import Follower
+GATHER_SECONDS: Final = 0.02
+"""The pause after a multi-entry batch, to let entries accumulate. A transaction costs as much as twenty entries."""
 
 
-DATABASE_WAIT_SECONDS: Final = 60.0
-"""The time for which a starting process waits for the database before it exits and is restarted."""
+def add_subscriber(
+    redis: LogConnections, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
+) -> ProjectorComponent:
+    """Register the subscriber on ``redis.broker``. It writes no stream, only the read models in *engine*."""
+    projector = Projector(engine)
+    spans = redis.tracer_for_step("project")
+    reader = OrderedReader(lambda: f"{projector.position}-0", gather=GATHER_SECONDS)
+    # In place of a consumer group, this router's InOrderMiddleware keeps the order, retries and halts.
+    log = OrderedRouter(reader)
 
+    @log.subscriber(
+        stream=StreamSub(redis.names.log, max_records=BATCH_SIZE, **BATCHES),
+        decoder=decode_log_entries,
+        title=f"projector:{redis.names.log}",
+    )
+    async def project_entries(entries: list[tuple[int, bytes]]) -> None:
+        """Write the entries' rows and the last entry's position, in one SQL transaction."""
+        async with traced(spans, entries):
+            with metrics.project.time():
+                await asyncio.to_thread(projector.apply, entries)
 
-DATABASE_RETRY_SECONDS: Final = 0.5
+    redis.broker.include_router(log)
+    return ProjectorComponent(projector, reader, redis.log, engine, archive_dir, metrics)
 
 
 def create_projector(settings: ArchiveReaderSettings | None = None) -> FastAPI:
-    """Create the app of the standalone process that builds the read models. It reads the archive and has no signing key."""
+    """Create the app of the process ``projector``, which starts the broker and serves health and metrics."""
     settings = settings or ArchiveReaderSettings.from_environment()
     redis = LogConnections.from_settings(settings, "projector")
-    engine, metrics = engine_from_settings(settings), ProjectorMetrics()
-    projecting = connect_projector(redis, engine, settings.archive_dir, metrics)
-    return LogConsumerProcess("projector", redis, engine, (projecting,), metrics).create_app()
-
-
-def connect_projector(
-    redis: LogConnections, engine: Engine, archive_dir: Path, metrics: ProjectorMetrics
-) -> ProjectorComponent:
-    """Subscribe the projector to the log. It writes no stream, only the read models in the database *engine*."""
-    broker: RedisBroker = redis.broker
-    projector, spans = Projector(engine), redis.tracer_for_step("project")
-    entries = follow_entries(broker, redis.names.log, projector.apply, projector, metrics, spans)
-    return ProjectorComponent(projector, entries, redis.log, engine, archive_dir, metrics)
-
-
-@dataclass
-class ProjectorComponent:
-    """The process component that runs the projector, which applies the log to the read models."""
-
-    projector: Projector
-    follower: Follower
-    _log: RedisLog
-    _engine: Engine
-    _archive_dir: Path
-    _metrics: ProjectorMetrics
-    name: str = "projector"
-
-    def __post_init__(self) -> None:
-        self.backlog = Backlog(self.projector)
-
-    @property
-    def position(self) -> int:
-        """The last log position whose changes are committed to the read models."""
-        return self.projector.position
-
-    @property
-    def readiness_problems(self) -> list[str]:
-        """The reasons why the projector is not ready, such as a backlog of entries left from before startup."""
-        reasons = (self.follower.halted, self.follower.failing, self.backlog.status_message)
-        return [reason for reason in reasons if reason]
-
-    @property
-    def is_halted(self) -> bool:
-        """Whether the projector has stopped after a fatal error."""
-        return self.follower.halted is not None
-
-    async def prepare_to_consume(self) -> None:
-        """
-        Wait for the database and find the log position to resume from.
-
-        Then apply any missed entries that are no longer in Redis, reading them from the archive.
-        """
-        deadline = time.monotonic() + DATABASE_WAIT_SECONDS
-        while True:
-            try:
-                await asyncio.to_thread(self.projector.start)
-            except OperationalError as error:
-                if time.monotonic() > deadline:
-                    raise DatabaseUnavailableError(str(error.orig)) from None
-                await asyncio.sleep(DATABASE_RETRY_SECONDS)
-            else:
-                break
-        await project_trimmed_entries(self._log, self._archive_dir, self.projector)
-        # The process is ready once the read models include every entry that was in the log at startup.
-        self.backlog.until = await self._log.tail()
-
-    def background_tasks(self) -> Sequence[BackgroundTask]:
-        """Return no background tasks: the projector has none."""
-        return ()
-
-    async def release_resources(self) -> None:
-        """Do nothing: the projector has no resources to release."""
-
-    async def update_metrics(self) -> None:
-        """Update the read-model metrics from the database."""
-        await asyncio.to_thread(self._metrics.refresh_from_database, self._engine)
+    engine = engine_from_settings(settings)
+    metrics = ProjectorMetrics()
+    component = add_subscriber(redis, engine, settings.archive_dir, metrics)
+    return LogConsumerProcess("projector", redis, engine, (component,), metrics).create_app()

@@ -21,7 +21,6 @@ from thidua.service.settings import Settings
 from thidua.service.stream_reader import (
     NOT_RUNNING,
     REDIS_SILENT,
-    Follower,
     new_broker,
     new_client,
     wait_for_redis,
@@ -35,6 +34,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from thidua.service._background import BackgroundTask
+    from thidua.service._in_order import OrderedReader
     from thidua.service.metrics import Metrics
 
 log = structlog.get_logger(__name__)
@@ -69,7 +69,10 @@ class LogConsumer(Protocol):
     """The interface of a process component that consumes the log, such as the projector or the archiver."""
 
     name: str
-    follower: Follower
+
+    @property
+    def follower(self) -> OrderedReader:
+        """The state of the component's subscriber."""
 
     @property
     def position(self) -> int:

@@ -8,7 +8,6 @@ over from before a rebuild, therefore fails to commit and resumes from the store
 
 from __future__ import annotations
 
-import asyncio
 import threading
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -29,31 +28,24 @@ from services.reporting.database import (
     lock_generations,
     write_transaction,
 )
-from services.reporting.metrics import ProjectorMetrics
 from services.reporting.projected_entry import UnprojectableError, read_batch
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.projections.log.parked import park_entries, parked
-from services.reporting.rebuild import BATCH_SIZE, switch_generation
+from services.reporting.rebuild import switch_generation
 from services.reporting.rows import BufferedRows
 from thidua.errors import LogCorruptError, RetryError, StopError
-from thidua.service.stream_reader import Follower
-from thidua.service.tracing import ConsumerSpans, traced
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Iterable, Sequence
 
-    from faststream.redis import RedisBroker
     from sqlalchemy import Connection, Engine
 
     from services.reporting.projection import Projection
-    from thidua.service.stream_reader import RawEntry
 
 log = structlog.get_logger(__name__)
 
 MAX_PARKED_ENTRIES = 50
-GATHER_SECONDS = 0.02
-"""The pause after a multi-entry batch, to let entries accumulate. A transaction costs as much as twenty entries."""
 
 
 class DatabaseUnavailableError(RetryError):
@@ -256,31 +248,3 @@ class Backlog:
         if position >= self.until or self.projector.generation.state == "building":
             return None
         return f"the read models have followed to position {position} of {self.until}"
-
-
-def follow_entries(
-    broker: RedisBroker,
-    stream: str,
-    handler: Callable[[list[tuple[int, bytes]]], object],
-    projector: Projector,
-    metrics: ProjectorMetrics | None = None,
-    spans: ConsumerSpans | None = None,
-) -> Follower:
-    """Subscribe *handler* to the log's entries after the position of *projector*. It runs in a thread."""
-    metrics = metrics or ProjectorMetrics()
-
-    async def apply_batch(entries: list[RawEntry]) -> None:
-        batch = [(int(name.partition("-")[0]), fields[b"e"]) for name, fields in entries]
-        async with traced(spans, batch):
-            with metrics.project.time():
-                await asyncio.to_thread(handler, batch)
-
-    return Follower(
-        broker,
-        stream,
-        apply_batch,
-        lambda: f"{projector.position}-0",
-        most=BATCH_SIZE,
-        who="projector",
-        gather=GATHER_SECONDS,
-    )

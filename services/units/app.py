@@ -1,34 +1,57 @@
-"""The units service: it decides the events about the registry, reports, scores and the ranking."""
+"""
+The units service: it decides *report submitted*, and the events about the registry, the scores and the ranking.
+
+Its rules are ``JUDGE``; those of a report are in ``domain/reports.py``.
+"""
 
 from __future__ import annotations
 
 from faststream.asgi import AsgiFastStream
-from faststream.redis import RedisBroker
+from faststream.redis import RedisBroker, StreamSub
 
 from services.units.domain.judge import JUDGE
-from thidua.log import Names
+from thidua.log import EventLog, Names
 from thidua.service._committing_log import open_log
-from thidua.service.app import (
-    ServiceSettings,
-    StreamHandlers,
-    follow_inbox,
-    follow_log,
-    new_decision_loop,
-    service_app,
-)
+from thidua.service._deciding_service import DecidingService
+from thidua.service._decoders import InboxBatch, decode_inbox, decode_last_position
+from thidua.service._in_order import BATCHES, OrderedRouter
+from thidua.service.app import ServiceSettings
 from thidua.service.stream_reader import new_broker, new_client
+
+
+def add_subscribers(
+    broker: RedisBroker, event_log: EventLog, settings: ServiceSettings
+) -> DecidingService:
+    """Register the subscribers on *broker*. They write the decisions of ``JUDGE`` to *event_log*."""
+    streams = Names(settings.partition)
+    service = DecidingService(JUDGE, event_log, settings)
+    # In place of a consumer group, these routers' InOrderMiddleware keeps the order, retries and halts.
+    inbox = OrderedRouter(service.inbox_reader)
+    log = OrderedRouter(service.log_reader)
+
+    @inbox.subscriber(
+        stream=StreamSub(streams.inbox("units"), max_records=500, **BATCHES), decoder=decode_inbox
+    )
+    async def decide_events(batch: InboxBatch) -> None:
+        """Record or refuse each event that the door admitted, and append the decisions to the log."""
+        # Not a FastStream publisher: the append is a Lua script, which also stores the inbox's position.
+        await service.decide_and_append(batch)
+
+    @log.subscriber(
+        stream=StreamSub(streams.log, max_records=1, **BATCHES), decoder=decode_last_position
+    )
+    async def follow_log(position: int) -> None:
+        """Read what the other services have appended, such as the election of a chair."""
+        await service.catch_up(position)
+
+    broker.include_routers(inbox, log)
+    return service
 
 
 def create_app(settings: ServiceSettings | None = None) -> AsgiFastStream:
     """Create the ASGI application; *settings* default to those in the environment."""
     settings = settings or ServiceSettings.from_environment()
-    url, streams = settings.redis_url.get_secret_value(), Names(settings.partition)
-    broker: RedisBroker = new_broker(url, "units")
-    # Writes: JUDGE records or refuses each event, and the loop appends that decision to streams.log.
-    event_log = open_log(new_client(url), settings)
-    loop = new_decision_loop(JUDGE, event_log, settings)
-    # Reads: the events that await its decision, and the entries that the other services append.
-    handlers = StreamHandlers(loop)
-    inbox = follow_inbox(broker, streams.inbox("units"), handlers.from_inbox, loop)
-    entries = follow_log(broker, streams.log, handlers.from_log, loop)
-    return service_app(broker, handlers, inbox, entries)
+    url = settings.redis_url.get_secret_value()
+    broker = new_broker(url, "units")
+    service = add_subscribers(broker, open_log(new_client(url), settings), settings)
+    return service.create_app(broker)

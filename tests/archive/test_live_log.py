@@ -12,11 +12,12 @@ import pytest
 from services.archive.gatekeeper import WriteGateController
 from services.archive.sealing import LogArchiver
 from services.archive.store import Archive
-from services.reporting import projector as following
+from services.reporting.app import add_subscriber
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.log_process import LogConnections
+from services.reporting.metrics import ProjectorMetrics
 from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
-from tests.support.empty_read_models import start_projector
 from thidua.log.names import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.stream_reader import new_broker, new_client, wait_for_redis
@@ -45,14 +46,18 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
     redis_url: str, tmp_path: Path, told: Engine, year: Entries
 ) -> None:
     engine = open_engine(f"sqlite:///{tmp_path}/live.sqlite3")
-    projector = start_projector(engine)
     client, names = new_client(redis_url), Names()
     await wait_for_redis(client)
     log = RedisLog(client, names)
     for position, raw in year.raw[:60]:
         await client.xadd(names.log, {"e": raw}, id=f"{position}-0")
     broker = new_broker(redis_url, "reporting")
-    projecting = following.follow_entries(broker, names.log, projector.apply, projector)
+    component = add_subscriber(
+        LogConnections(broker, log, names), engine, tmp_path, ProjectorMetrics()
+    )
+    await component.prepare_to_consume()
+    projector = component.projector
+    projecting = component.follower
     sealing = sealing_in(tmp_path, broker, log, {"the projector": lambda: projector.position})
     await sealing.try_become_writer()
     for follower in (projecting, sealing.follower):

@@ -20,10 +20,12 @@ from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
 from thidua.log import Names, clock_watch
 from thidua.log.entry_index import EntryIndex
+from thidua.log.redis_log import RedisLog
 from thidua.service._background import BackgroundTask
 from thidua.service._committing_log import CommittingLog, open_log
+from thidua.service._decoders import InboxBatch, last_position
 from thidua.service.garbage_collection import collect_seldom
-from thidua.service.loop import PAGE, DecisionLoop, inbox_item
+from thidua.service.loop import PAGE, DecisionLoop
 from thidua.service.metrics import CONTENT_TYPE
 from thidua.service.progress import ProgressReporter
 from thidua.service.settings import Settings
@@ -35,7 +37,6 @@ from thidua.service.stream_reader import (
     Take,
     new_broker,
     new_client,
-    traces_of,
     wait_for_redis,
     why_not_ready,
 )
@@ -47,7 +48,8 @@ if TYPE_CHECKING:
     from faststream.redis import RedisBroker
 
     from thidua.deciding import Judge
-    from thidua.log.redis_log import RedisLog
+    from thidua.log import EventLog
+    from thidua.service._in_order import OrderedReader
 
 S = TypeVar("S")
 log = structlog.get_logger(__name__)
@@ -105,11 +107,12 @@ class StreamHandlers:
 
     async def from_inbox(self, entries: list[RawEntry]) -> None:
         """Decide on a batch of inbox entries and append the results to the log."""
-        items = [inbox_item(stream_id, fields) for stream_id, fields in entries]
-        traces = None if self.loop.tracing is None else traces_of(entries)
+        await self._decide_and_append(InboxBatch.of(entries))
+
+    async def _decide_and_append(self, batch: InboxBatch) -> None:
         async with self._lock:
             try:
-                await self.loop.consume(items, traces)
+                await self.loop.consume(batch.items, batch.traces)
             except (RedisError, OSError):
                 self._reply_lost = True
                 raise
@@ -122,8 +125,11 @@ class StreamHandlers:
         The content of *entries* is ignored, because this service wrote most new entries itself and has
         already applied them.
         """
+        await self._catch_up(last_position(entries))
+
+    async def _catch_up(self, position: int) -> None:
         async with self._lock:
-            if int(entries[-1][0].partition("-")[0]) > self.loop.position:
+            if position > self.loop.position:
                 await self.loop.catch_up()
             await self.loop.wake(self._clock.now_ms())
         is_burst = self.loop.position - self._notified_position >= SEVERAL
@@ -163,16 +169,19 @@ class StreamHandlers:
 
 
 def new_decision_loop(
-    judge: Judge[S], event_log: RedisLog, settings: ServiceSettings
+    judge: Judge[S], event_log: EventLog, settings: ServiceSettings
 ) -> DecisionLoop[S]:
     """Return the loop that asks *judge* about each event, and appends its decision to *event_log*."""
+    index = None
+    if isinstance(event_log, RedisLog):
+        index = EntryIndex(event_log.client, event_log.names)
     return DecisionLoop(
         judge,
         event_log,
         settings.signer(judge.service),
         sandbox=settings.is_sandbox,
         tracing=Tracing.of(settings, judge.service),
-        index=EntryIndex(event_log.client, event_log.names),
+        index=index,
     )
 
 
@@ -193,8 +202,8 @@ def follow_log(
 def service_app(
     broker: RedisBroker,
     handlers: StreamHandlers,
-    inbox: Follower,
-    entries: Follower,
+    inbox: OrderedReader,
+    entries: OrderedReader,
     routes: Iterable[tuple[str, ASGIApp]] = (),
 ) -> AsgiFastStream:
     """

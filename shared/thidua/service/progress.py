@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from thidua.log import EventLog
-    from thidua.service.stream_reader import Follower
+    from thidua.service._in_order import OrderedReader
 
 LOOK_SECONDS: Final = 0.02
 """The interval in seconds at which the consumers' positions are polled while entries arrive."""
@@ -66,7 +66,7 @@ class ProgressReporter:
         """Report the consumers' log positions periodically until cancelled."""
         await self.task.repeat()
 
-    def _wake_with(self, *followers: Follower) -> None:
+    def _wake_with(self, *followers: OrderedReader) -> None:
         """Poll quickly whenever one of the *followers* receives entries."""
         for follower in followers:
             follower._wake_ups.append(self._wake_up)
