@@ -17,13 +17,14 @@ from services.door.admission import (
     parse_token,
 )
 from services.door.responses import problem_details
+from services.door.stream_entries import read_stream_event
 from services.door.traces import open_admission_spans
 from thidua.errors import RetryError
 from thidua.log import Drain, Receipt, UnloggedAnswer
 from thidua.log.names import parse_stream_id
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-from thidua.service.stream_reader import TRACEPARENT, Follower
+from thidua.service.stream_reader import Follower
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -173,10 +174,11 @@ class PublisherStreams:
         batch = _StreamEntryBatch()
         may_catch_up = True
         for fields in entries:
-            token = fields.get(b"e", b"")
+            token = b""
             # Let HTTP requests run between two entries.
             await asyncio.sleep(0)
             try:
+                token, traceparent = read_stream_event(fields)
                 jws = parse_token(token)
                 if may_catch_up and self._door.registries.find_event_signing_key(jws.kid) is None:
                     # Catch up once per batch at most, so that a stream full of unknown keys cannot cause a
@@ -200,7 +202,7 @@ class PublisherStreams:
             entry = (await self._door.log_reader.find_logged_events([event])).get(event.hash)
             if entry is None:
                 batch.events.append((event, rx_ms))
-                batch.traces.append(fields.get(TRACEPARENT, b"").decode("ascii", "replace"))
+                batch.traces.append(traceparent.decode("ascii", "replace"))
             else:
                 code = None if entry.refused is None else str(entry.refused["code"])
                 outcome = "recorded" if code is None else "refused"

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 import pytest_asyncio
+from faststream.redis import RedisBroker
 from pydantic import SecretStr
 
 from services.door.app import create_app as door_app
@@ -139,6 +140,28 @@ async def test_a_publisher_that_trims_its_stream_to_nothing_loses_only_its_own(
     await house.goes_on()
 
 
+async def test_an_event_published_with_faststream_is_recorded_and_its_reply_to_is_ignored(
+    house: DoorStack,
+) -> None:
+    event = report(house, "SOP")
+
+    async with (
+        RedisBroker(house.server.url, logger=None) as broker,
+        house.redis.pubsub() as replies,
+    ):
+        await replies.subscribe("replies")
+        await broker.publish(event, stream=stream("SOP"), reply_to="replies")
+        receipt = await receipt_of(house, "SOP", event)
+        await until(lambda: drained(house, "SOP"), "the stream is taken")
+        await house.redis.publish("replies", "the first message")
+        received = await anext(one async for one in replies.listen() if one["type"] == "message")
+
+    assert receipt["position"]
+    assert received["data"] == b"the first message"
+    assert not await house.redis.exists("replies")
+    await house.goes_on()
+
+
 POISON: list[dict[str, Any]] = [
     {"x": "no event"},
     {"e": ""},
@@ -147,6 +170,11 @@ POISON: list[dict[str, Any]] = [
     {"e": "a.b.c"},
     {"e": json.dumps({"data": "text", "headers": {}})},
     {"__data__": "x", "e": "eyJ9.."},
+    {"__data__": b""},
+    {"__data__": b"\x89BIN\r\n\x1a\n\x00\x01\xff"},
+    {"__data__": b"\x89BIN\r\n\x1a\n\x00\x01" + b"\xff" * 40},
+    {"__data__": b'{"data": "\xff"}'},
+    {"__data__": '{"data":' + "[" * 60_000},
     {b"\xff": b"\xff"},
     {f"f{n}": "v" for n in range(500)},
 ]
