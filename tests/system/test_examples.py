@@ -7,6 +7,7 @@ import shlex
 import socket
 import subprocess
 import sys
+import textwrap
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -17,6 +18,7 @@ import pytest
 import redis
 
 from tests.support.paths import PUBLISHING_PAGE
+from thidua.client.feed import Feed
 from thidua.log import Names
 from thidua.testing.waiting import wait_until
 
@@ -85,6 +87,16 @@ def run(command, folder=None, *, fails=False):
     return done.stderr if fails else done.stdout
 
 
+def test_the_demos_grant_does_not_move_the_clock(demo):
+    [grant] = demo.feed("access-granted")
+    assert grant["data"]["unit"] == "LCA"
+    assert grant["position"] == int(re.search(r"The log has (\d+) entries", demo.printed)[1]) + 1
+    with Feed(demo.after("for programs")) as feed:
+        times = {event.position: event.recordedtime for event in feed.follow("0", wait=False)}
+    earlier = [time for position, time in times.items() if position < grant["position"]]
+    assert times[grant["position"]] == max(earlier)
+
+
 def test_the_demo_offers_the_keys_of_its_offices_and_of_no_service(demo):
     script = httpx.get(f"{demo.after('for programs')}/ban-lam-viec/tep/demo_keys.js").text
     offices = re.findall(r'"office": "(\w+)", "pem": "-----BEGIN', script)
@@ -121,6 +133,15 @@ def test_the_subscriber_prints_the_year_and_then_a_report_that_is_recorded_once(
     assert received() == [*year, (json.loads(receipt)["position"], "report submitted")]
     assert "chair elected: LCA for 2021" in output.read_text()
     assert run(demo.after("submit a report")) == printed
+
+
+def test_a_faststream_publisher_that_fails_says_why(demo):
+    command = demo.after("publish with faststream")
+    password = urlsplit(command.split()[0].removeprefix("REDIS_URL=")).password
+    [line] = run(command.replace(password, "mistyped"), fails=True).splitlines()
+    assert "check REDIS_URL" in line
+    refused = run(f"{command.replace('/2021', '/2039')} >&2", fails=True)
+    assert json.loads(refused)["outcome"] == "refused"
 
 
 def test_redis_needs_a_password_and_the_subscriber_reads_only_its_own_stream(demo):
@@ -232,6 +253,34 @@ def test_the_demo_links_to_pages_in_its_language_and_says_why_it_refused(demo):
     for label in ("open in a browser", "the desk", "staff titles"):
         assert '<html lang="en"' in httpx.get(demo.after(label), follow_redirects=True).text
     assert demo.after("refused as the scenario intends").count(";") == 1
+
+
+def test_the_faststream_publisher_and_the_outbox_take_turns_with_one_key(tmp_path):
+    with running_demo(tmp_path) as demo:
+        before = len(demo.feed("report-submitted"))
+        publish = demo.after("publish with faststream")
+        first = json.loads(run(publish))
+        submitted = run(demo.after("submit a report"))
+        second = json.loads(run(publish))
+        assert run(demo.after("submit a report")) == submitted
+        run(demo.after("try one event"))
+
+        assert first["outcome"] == second["outcome"] == "recorded"
+        wait_until(lambda: len(demo.feed("report-submitted")) == before + 4, "the four reports")
+        positions = [event["position"] for event in demo.feed("report-submitted")[before:]]
+        assert [int(first["position"]), int(second["position"])] == positions[::2]
+
+        manual = PUBLISHING_PAGE.read_text(encoding="utf-8").partition("### With FastStream")[2]
+        url, _, _, folder, _ = shlex.split(publish)
+        sample = re.search(r"```py\n(.*?)```", manual, re.DOTALL)[1]
+        sample = re.sub(r'redis://[^"]+', url.removeprefix("REDIS_URL="), sample)
+        program = (
+            "import asyncio, os; from pathlib import Path; from faststream.redis import RedisBroker\n"
+            "from thidua.client.identity import find_identity\n"
+            f"async def main():\n{textwrap.indent(sample, '    ')}asyncio.run(main())"
+        )
+        run(shlex.join(["python", "-c", program]), folder)
+        wait_until(lambda: len(demo.feed("report-submitted")) == before + 5, "the manual's report")
 
 
 @pytest.mark.long

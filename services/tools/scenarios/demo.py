@@ -143,7 +143,7 @@ def _run(
     from services.tools.scenarios.demo_keys import with_demo_keys  # noqa: PLC0415 - see above
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
     from services.tools.scenarios.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
-    from services.tools.scenarios.practice import create_subscriber  # noqa: PLC0415 - see above
+    from services.tools.scenarios.practice import create_publisher, create_subscriber  # noqa: PLC0415 - see above
     from services.tools.scenarios.rehearsal import with_judge_version  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
         describe_next_lines,
@@ -177,10 +177,18 @@ def _run(
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
         if port is not None:
-            stream_url = create_subscriber(server)
+            subscriber_url = create_subscriber(server)
             progress.say(both("Soạn các thư báo trong năm", "writing the year's mails"))
             start_preview(box)
-            next_steps = describe_next_steps(box, folder, outcome, stream_url, language)
+            publisher_url = box.system.watch(lambda: create_publisher(box, folder, server))
+            next_steps = describe_next_steps(
+                box,
+                folder,
+                outcome,
+                language,
+                subscriber_url=subscriber_url,
+                publisher_url=publisher_url,
+            )
         # No progress message follows, so that the outcome and the next steps share the last screen.
         if not as_json and until is None:
             typer.echo(f"\n{describe_outcome(outcome, year, language)}")

@@ -1,17 +1,20 @@
-"""What an integrator needs to practise on the demo: a unit's folder with a sample report, and a subscriber's stream."""
+"""What an integrator needs to practise on the demo: a unit's folder with a sample report, and Redis users."""
 
 from __future__ import annotations
 
 import asyncio
 import json
+from contextlib import closing
 from typing import TYPE_CHECKING, Final
 
 from services.archive.subscribers import SUBSCRIBER
-from services.tools.operations.provision import new_password, password_digest
-from services.tools.operations.redis_access import RedisAccessManager
+from services.tools.operations.provision import PUBLISHER, new_password, password_digest
+from services.tools.operations.redis_access import AccessNotGrantedError, RedisAccessManager
+from thidua.client.door_client import DoorClient
 from thidua.client.identity import PROJECT_FILE
+from thidua.clock import parse_rfc3339
 from thidua.contracts import taken_by, wire_names
-from thidua.contracts.units import CycleOpened, ReportSubmittedV3
+from thidua.contracts.units import AccessGranted, CycleOpened, ReportSubmittedV3
 from thidua.service.stream_reader import new_client
 
 if TYPE_CHECKING:
@@ -35,6 +38,11 @@ def latest_cycle(scenario: Scenario) -> str | None:
     return opened[-1] if opened else None
 
 
+def _practice_unit(box: Sandbox, folder: Path) -> str | None:
+    units = box.scenario.setup.publishers
+    return next((code for code in units if (folder / "keys" / f"{code}.pem").exists()), None)
+
+
 def create_practice_folder(box: Sandbox, folder: Path, cycle: str) -> Path | None:
     """
     Create a folder with settings and a sample report for *cycle*, from which a user can publish to the demo.
@@ -42,9 +50,7 @@ def create_practice_folder(box: Sandbox, folder: Path, cycle: str) -> Path | Non
     The folder is set up for the first unit that has a signing key. Return ``None`` if no unit has a key yet.
     """
     keys = folder / "keys"
-    unit = next(
-        (code for code in box.scenario.setup.publishers if (keys / f"{code}.pem").exists()), None
-    )
+    unit = _practice_unit(box, folder)
     if unit is None:
         return None
     unit_folder = folder / unit
@@ -86,3 +92,42 @@ def create_subscriber(server: PrivateRedis) -> str:
 
     asyncio.run(subscribe())
     return server.url_for(SUBSCRIBER + SUBSCRIBER_NAME, password)
+
+
+def create_publisher(box: Sandbox, folder: Path, server: PrivateRedis) -> str | None:
+    """
+    Let the practice folder's unit publish directly to Redis, and return the URL of its Redis user.
+
+    Return ``None`` if no unit has a key yet, or if the log refuses the grant, as it does for a dissolved unit.
+    """
+    unit = _practice_unit(box, folder)
+    if unit is None:
+        return None
+    password = new_password()
+
+    async def grant() -> None:
+        async with new_client(server.url) as client:
+            access = RedisAccessManager(client)
+            if unit not in await access.granted_publishers():
+                await asyncio.to_thread(_publish_access_granted, box, unit)
+            await access.grant(unit, password_digest(password))
+
+    try:
+        asyncio.run(grant())
+    except AccessNotGrantedError:
+        return None
+    return server.url_for(PUBLISHER + unit, password)
+
+
+def _publish_access_granted(box: Sandbox, unit: str) -> None:
+    authority = box.root_publisher
+    grant = AccessGranted(unit=unit, basis="Chạy thử")
+    with closing(DoorClient(box.system.url("door"))) as door:
+        player = box.create_player(door)
+        authority.heads["units"] = door.head(authority.kid, "units")
+        # A later time would move the sandbox's clock, and could pass a deadline that the user wants to meet.
+        clock = parse_rfc3339(door.status()["clock"])
+        data = grant.model_dump(mode="json", exclude_defaults=True)
+        jws = authority.sign(grant.TYPE, box.founding.authority, data, time=clock)
+        player.send_until_accepted(jws, clock)
+        player.wait_until_caught_up()

@@ -123,7 +123,13 @@ def describe_next_lines(remaining: Sequence[Line], language: Language) -> str:
 
 
 def describe_next_steps(
-    box: Sandbox, folder: Path, outcome: dict[str, Any], stream_url: str, language: Language
+    box: Sandbox,
+    folder: Path,
+    outcome: dict[str, Any],
+    language: Language,
+    *,
+    subscriber_url: str,
+    publisher_url: str | None,
 ) -> str:
     """Return the addresses and sample commands for exploring the running demo."""
     # `make demo` runs the virtual environment's executable, which is not on PATH.
@@ -134,7 +140,8 @@ def describe_next_steps(
     fingerprint = key_fingerprint(_trusted_keys(box, folder))
     authority = box.scenario.setup.authority.code
     send = submit = explain = ""
-    subscribe = _example("subscriber.py")
+    publish = ""
+    subscribe = _with_redis_url(subscriber_url, _example("subscriber.py"))
     cycle = latest_cycle(box.scenario)
     if cycle and (unit_folder := create_practice_folder(box, folder, cycle)):
         # A subshell leaves the user in the folder to which the other commands are relative.
@@ -143,6 +150,8 @@ def describe_next_steps(
             f"({_command('cd', unit_folder)} && {_command(from_anywhere, 'event', 'send', EVENT)})"
         )
         submit = _example("submit_report.py", unit_folder, cycle)
+        if publisher_url:
+            publish = _with_redis_url(publisher_url, _example("publisher.py", unit_folder, cycle))
     for second in outcome["ranking"][1:2]:
         result = ("ranking", box.scenario.first_cycle, second["unit"])
         explain = _command(_shortened(program), "explain", archive, *result, "--policy", policy)
@@ -161,7 +170,8 @@ def describe_next_steps(
         t("Vì sao xếp thứ hai", "Why second"): explain,
         t("Gửi thử một sự kiện", "Try one event"): send,
         t("Nộp báo cáo", "Submit a report"): submit,
-        t("Nhận sự kiện", "Subscribe to events"): f"REDIS_URL={stream_url} {subscribe}".rstrip(),
+        t("Gửi bằng FastStream", "Publish with FastStream"): publish,
+        t("Nhận sự kiện", "Subscribe to events"): subscribe,
         t("Chép, kiểm tra và phát lại sổ", "Copy, verify and replay the log"): _example(
             "audit_log.py", box.site, fingerprint, folder / "audit"
         ),
@@ -179,6 +189,10 @@ def describe_next_steps(
             ),
         ]
     )
+
+
+def _with_redis_url(url: str, command: str) -> str:
+    return f"REDIS_URL={url} {command}".rstrip()
 
 
 def _example(name: str, *arguments: str | Path) -> str:
