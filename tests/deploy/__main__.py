@@ -40,12 +40,13 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
-    "recoveries": partial(prove_recoveries, release="4137f1e7"),
+    "recoveries": partial(prove_recoveries, release="2a5b6284"),
     "named-faults": prove_named_faults,
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,
     "not-root": prove_not_root,
-    "upgrade": partial(prove_upgrade, release="4137f1e7", is_practice=True),
+    "upgrade": partial(prove_upgrade, release="2a5b6284"),
+    "upgrade-from-0.9": partial(prove_upgrade, release="4137f1e7", is_practice=True),
     "upgrade-from-0.8": partial(prove_upgrade, release="9011f49c"),
     "upgrade-from-0.7": partial(prove_upgrade, release="a22ae6d2"),
     "upgrade-from-0.6": partial(prove_upgrade, release="3192cd96"),

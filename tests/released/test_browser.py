@@ -1,4 +1,4 @@
-"""The share, the credential and the receipts that a release kept in a browser can still be used."""
+"""The share, the credential, the receipts and the verified log that a release kept in a browser can still be used."""
 
 import json
 import shutil
@@ -17,7 +17,12 @@ from thidua.signing import Algorithm, SigningKey
 
 __all__ = ["browser", "errors", "new_page", "page"]
 
-STORE_AS_RELEASED = """async ([store, records]) => {
+STORE_AS_RELEASED = """async ([store, text]) => {
+  const records = JSON.parse(text, (_, value) => {
+    if (value?.$class) return new globalThis[value.$class](value.items);
+    if (value?.$constant === "undefined") return undefined;
+    return value?.$constant ? Number(value.$constant) : value;
+  });
   for (const secret of records.flatMap(Object.values).filter((value) => value?.key?.kty)) {
     secret.key = await crypto.subtle.importKey("jwk", secret.key, "AES-GCM", false, ["encrypt", "decrypt"]);
     secret.iv = new Uint8Array(secret.iv);
@@ -39,24 +44,33 @@ def recording(request, tmp_path):
 
 
 @pytest.mark.page
-def test_its_share_decrypts_and_its_credential_and_receipts_are_found(recording, page, tmp_path):
+def test_its_share_decrypts_and_its_credential_receipts_and_log_are_found(
+    recording, page, tmp_path
+):
     stores = json.loads((recording / "stores.json").read_text())
+    has_log = (recording / "logs.json").exists()
+    if has_log:
+        stores["logs"] = json.loads((recording / "logs.json").read_text())
     shutil.copytree(recording / "keys", tmp_path / "site" / "keys")
     with ResumedDesk(recording, tmp_path / "site", is_sandbox=True) as site:
         # This address runs no script, so the release's databases exist before today's code opens them.
         page.goto(site.url("/ban-lam-viec/tep/store.js"))
         for name, records in stores.items():
-            page.evaluate(STORE_AS_RELEASED, [name, records])
+            page.evaluate(STORE_AS_RELEASED, [name, json.dumps(records)])
 
         assert save_receipts(page, site) == (recording / "receipts.jws").read_text()
         kept = call_voting_page(page, "keptFor", VOTER)
         assert kept == {"code": VOTER["code"], "tracker": VOTER["tracker"]}
 
+        requested = []
+        page.on("request", lambda request: requested.append(request.url))
         page.goto(site.url(PATH))
         key = SigningKey.from_pem((recording / "keys" / "DBN.pem").read_bytes(), Algorithm.PS256)
         open_key(page, site.founding.root.verifying_key.spki, key, "DBN/1", "/units/DBN")
         press(page, "decrypt")
         reaches(page, "finished")
+        # A stored log that cannot be used is silently downloaded again, so only the requests tell.
+        assert any("/archive/tile/entries/000" in url for url in requested) == (not has_log)
         page.close()
 
 

@@ -1,4 +1,4 @@
-"""Writes a browser's share, credential and receipts, at the moment when a ballot waits for that share."""
+"""Writes a browser's share, credential, receipts and verified log, at the moment when a ballot waits for that share."""
 
 import json
 import shutil
@@ -27,6 +27,19 @@ READ_STORE = """async (store) => {
   }
   return records;
 }"""
+# JSON has no maps, sets or byte arrays, so each is written as its class and its items.
+READ_LOGS = """async () => {
+  const { everything } = await import("/ban-lam-viec/tep/store.js");
+  return JSON.stringify(await everything("logs"), (_, value) => {
+    const kind = value?.constructor.name;
+    if (["Map", "Set", "Uint8Array"].includes(kind)) return { $class: kind, items: [...value] };
+    if ([undefined, Infinity, -Infinity].includes(value)) return { $constant: String(value) };
+    if (value === null || Number.isFinite(value) || ["Object", "Array", "String", "Boolean"].includes(kind)) return value;
+    throw new Error(`cannot record a ${kind}: ${value}`);
+  });
+}"""
+ENTRIES = 300
+"""More than one bundle of the archive, so that a later visit has no need of the first."""
 
 
 class SigningCeremony(SigningDesk, Ceremony):
@@ -51,7 +64,7 @@ def save_receipts(page, site):
 def record_browser(work, packed):
     program = next(filter(None, map(shutil.which, PROGRAMS)))
     expect.set_options(timeout=60_000)
-    with SigningCeremony(work) as site, sync_playwright() as playwright:
+    with SigningCeremony(work).pad(ENTRIES) as site, sync_playwright() as playwright:
         page = playwright.chromium.launch(executable_path=program).new_page()
         page.add_init_script(MAKE_KEYS_EXPORTABLE)
         site.sign_in(page)
@@ -61,9 +74,11 @@ def record_browser(work, packed):
         site.confirm(page)
         site.vote()
         site.decrypt(1, 4)
+        page.locator("form[name=decrypt] button:visible").wait_for()
         call_voting_page(page, "keepCode", VOTER)
         call_voting_page(page, "keepTracker", VOTER)
         (packed / "receipts.jws").write_text(save_receipts(page, site))
         stores = {name: page.evaluate(READ_STORE, name) for name in ("ballots", "receipts")}
+        (packed / "logs.json").write_text(page.evaluate(READ_LOGS))
     (packed / "stores.json").write_text(json.dumps(stores))
     _copy_log(work, packed)

@@ -365,7 +365,7 @@ def cursor(folder: Path, target: Path) -> None:
 
 
 def browser_stores(folder: Path, target: Path) -> None:
-    """Write what a browser keeps of a secret ballot, its file of receipts, and their log."""
+    """Write what a browser keeps of a secret ballot, its verified log, its file of receipts, and their log."""
     (packed := folder / "browser").mkdir()
     record_browser(folder / "work", packed)
     pack(packed, target / "browser.tar.xz")
