@@ -1,29 +1,36 @@
-"""A subscriber's reading of its Redis stream, which pauses while Redis is away or is a replica."""
+"""A subscriber's reading of its Redis stream, which pauses while Redis is away, silent, full or a replica."""
 
 from __future__ import annotations
 
 import asyncio
 import logging
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from faststream.redis import RedisBroker, StreamSub
 from pydantic import ValidationError
 from redis import exceptions
 
+from thidua._cancellation import cancel_until_done
 from thidua.client.feed import FeedEvent
 from thidua.client.publisher_client import pauses
 from thidua.log import Names
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Awaitable, Iterator
+
+ResultT = TypeVar("ResultT")
 
 _CONSUMER: Final = "main"
 _MOST_PENDING: Final = 1000
 _READ_SECONDS: Final = 1.0
+_ANSWER_SECONDS: Final = 5.0
+"""The limit for each call. The broker is the application's, and before redis-py 8 it has no timeout by default."""
 _IDLE_READS: Final = 60
 """The number of empty reads after which the feed is asked, because the newest event can be missing from the stream."""
 _LONGEST_PAUSE: Final = 4.0
-"""The feed is asked after each pause, so this is also the longest delay of an event while the stream is unreadable."""
+"""The feed is asked after each pause, so an event waits for at most this and one unanswered call."""
+_TEMPORARY_REPLIES: Final = ("BUSY ", "MISCONF ", "NOREPLICAS ")
+"""The replies of a server that runs a long script, cannot write to its disk or lacks replicas. They have no class."""
 _log: Final = logging.getLogger("thidua.subscriber")
 
 
@@ -48,13 +55,9 @@ class EventStream:
         """Create the consumer group if Redis takes writes. A refusal, such as of a wrong name or password, is raised."""
         try:
             await self._join_group()
-        except exceptions.AuthenticationError:
-            raise
-        except (
-            exceptions.ReadOnlyError,
-            exceptions.ConnectionError,
-            exceptions.TimeoutError,
-        ) as error:
+        except exceptions.RedisError as error:
+            if not _is_temporary(error):
+                raise
             _log.info("Starting without the stream: %s", error)
 
     async def next_event(self) -> FeedEvent[Any] | None:
@@ -75,16 +78,16 @@ class EventStream:
             return None
 
     async def _join_group(self) -> None:
-        await self._subscriber.start()
+        await _bounded(self._subscriber.start())
         self._has_group = True
 
     async def _read(self) -> FeedEvent[Any] | None:
         if not self._has_group:
             await self._join_group()
             return None
-        await self._acknowledge()
+        await _bounded(self._acknowledge())
         for _ in range(_IDLE_READS):
-            message = await self._subscriber.get_one(timeout=_READ_SECONDS)
+            message = await _bounded(self._subscriber.get_one(timeout=_READ_SECONDS))
             self._back_off = None
             if message is not None:
                 try:
@@ -101,3 +104,30 @@ class EventStream:
         )
         if pending:
             await client.xack(self._key, self._group, *(one["message_id"] for one in pending))
+
+
+async def _bounded(call: Awaitable[ResultT]) -> ResultT:
+    """Return the result of a call to Redis, or raise the client's ``TimeoutError``."""
+    # asyncio.timeout cancels only once, and the Redis client can lose a cancellation.
+    task = asyncio.ensure_future(call)
+    try:
+        await asyncio.wait([task], timeout=_ANSWER_SECONDS)
+        if task.done():
+            return task.result()
+    finally:
+        await cancel_until_done([task])
+    message = f"Redis has not answered for {_ANSWER_SECONDS:g} seconds"
+    raise exceptions.TimeoutError(message)
+
+
+def _is_temporary(error: exceptions.RedisError) -> bool:
+    """Return whether *error* comes from the state of Redis, and not from the subscriber's settings."""
+    if isinstance(error, exceptions.AuthenticationError):
+        return False
+    states = (
+        exceptions.ConnectionError,
+        exceptions.OutOfMemoryError,
+        exceptions.ReadOnlyError,
+        exceptions.TimeoutError,
+    )
+    return isinstance(error, states) or str(error).startswith(_TEMPORARY_REPLIES)

@@ -4,14 +4,16 @@ import asyncio
 import json
 import os
 import re
+import signal
 import sys
-from contextlib import asynccontextmanager, suppress
+from contextlib import asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 
 import pytest
 import redis
 import uvicorn
 from fastapi import FastAPI
+from faststream.redis import RedisBroker
 from typer.testing import CliRunner
 
 from services.archive.event_streams import StreamPublisher
@@ -19,18 +21,21 @@ from services.portal.features.feed.feed import add_feed
 from services.tools.operations import redis_access
 from services.tools.operations.provision import ACCESS_LIST, SecretsFolder
 from tests.archive.growing_log import adjustment, growing_log
+from tests.docs.markdown_pages import blocks
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import year_2020
+from thidua._event_stream import EventStream
 from thidua.cli import events
 from thidua.client.feed import Feed, FeedFilter
 from thidua.log import Names
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.service.stream_reader import new_client
+from thidua.subscriber import GroupLostError
 from thidua.testing.servers import own_redis, redis_binary
 from thidua.testing.waiting import until, wait_until
 
 MANUAL = Path(__file__).parents[2] / "docs" / "consuming-events.md"
-EXAMPLE = re.findall(r"```python\n(.*?)```", MANUAL.read_text("utf-8"), re.DOTALL)[-1]
+[EXAMPLE] = [block.text for block in blocks(MANUAL) if "app = FastStream(" in block.text]
 NAME = "so-noi-vu"
 STREAM = Names().events(NAME)
 
@@ -126,7 +131,7 @@ async def test_the_example_receives_every_accepted_event_once_and_in_order(deplo
     with growing_log(tmp_path, entries) as log, output.open("w") as printed:
         streams = StreamPublisher(log.source, client, Names(), length=20)
         async with client, serving_feed(log) as site:
-            environment = os.environ | {"REDIS_URL": redis_url, "SITE_URL": site}
+            environment = os.environ | {"REDIS_URL": redis_url, "THIDUA_URL": site}
             service = await asyncio.create_subprocess_exec(
                 sys.executable,
                 *("-m", "faststream", "run", "service:app"),
@@ -180,7 +185,7 @@ async def test_the_example_misses_nothing_through_failures_kills_and_an_emptied_
             await asyncio.create_subprocess_exec(
                 *(sys.executable, "-m", "faststream", "run", "service:app"),
                 cwd=tmp_path,
-                env=os.environ | {"REDIS_URL": redis_url, "SITE_URL": site},
+                env=os.environ | {"REDIS_URL": redis_url, "THIDUA_URL": site},
                 stdout=printed,
                 stderr=printed,
             )
@@ -329,7 +334,7 @@ async def losing_cancellations(event):
             await asyncio.Event().wait()
     await asyncio.Event().wait()
 
-subscribe(app, "thu", {handler}, site_url=os.environ["SITE_URL"], cursor_file="cursor.txt", stop_timeout={seconds})
+subscribe(app, "thu", {handler}, site_url=os.environ["THIDUA_URL"], cursor_file="cursor.txt", stop_timeout={seconds})
 """
 """A service whose handler goes on only once the service is stopping."""
 
@@ -341,7 +346,7 @@ async def running_service(folder, source, redis_url, site):
         service = await asyncio.create_subprocess_exec(
             *(sys.executable, "-m", "faststream", "run", "service:app"),
             cwd=folder,
-            env=os.environ | {"REDIS_URL": redis_url, "SITE_URL": site},
+            env=os.environ | {"REDIS_URL": redis_url, "THIDUA_URL": site},
             stdout=printed,
             stderr=printed,
         )
@@ -464,3 +469,79 @@ async def test_the_example_starts_while_redis_is_down_and_later_joins_the_stream
             server.start()
             with redis.Redis.from_url(server.url) as admin:
                 await until(lambda: admin.exists(STREAM), output)
+
+
+@pytest.mark.redis
+@pytest.mark.system
+@pytest.mark.parametrize("setting", [("maxmemory", 1), ("min-replicas-to-write", 1)])
+async def test_the_example_starts_while_redis_refuses_writes_and_later_joins_the_stream(
+    tmp_path, setting
+):
+    output = (tmp_path / "output").read_text
+    with (
+        growing_log(tmp_path) as log,
+        own_redis() as server,
+        redis.Redis.from_url(server.url) as admin,
+    ):
+        admin.config_set(*setting)
+        async with serving_feed(log) as site, running_service(tmp_path, EXAMPLE, server.url, site):
+            await until(lambda: "Reading the feed" in output(), output)
+            position = log.adjust()
+            await until(lambda: f"event {position} " in output(), output)
+            admin.config_set(setting[0], 0)
+            await until(lambda: admin.exists(STREAM), output)
+
+
+@contextmanager
+def frozen(admin):
+    """Stop the server's process, so that its connections stay open and silent."""
+    process = admin.info("server")["process_id"]
+    os.kill(process, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(process, signal.SIGCONT)
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_without_a_socket_timeout_the_example_outlasts_a_silent_redis_and_starts_beside_it(
+    tmp_path,
+):
+    output = (tmp_path / "output").read_text
+    source = EXAMPLE.replace('["REDIS_URL"]', '["REDIS_URL"], socket_timeout=None')
+    assert source != EXAMPLE
+
+    async def delivers():
+        position = log.adjust()
+        await until(lambda: f"event {position} " in output(), output)
+
+    with (
+        growing_log(tmp_path) as log,
+        own_redis() as server,
+        redis.Redis.from_url(server.url) as admin,
+    ):
+        async with serving_feed(log) as site:
+            async with running_service(tmp_path, source, server.url, site):
+                await until(lambda: admin.info("clients")["blocked_clients"], output)
+                with frozen(admin):
+                    await delivers()
+                admin.xadd(STREAM, {"__data__": "not an event"})
+                await until(lambda: admin.info("commandstats").get("cmdstat_xack"), output)
+            with frozen(admin):
+                async with running_service(tmp_path, source, server.url, site):
+                    await delivers()
+    assert [int(n) for n in re.findall(r"^event (\d+)", output(), re.MULTILINE)] == log.accepted
+    assert "Redis has not answered" in output()
+
+
+@pytest.mark.redis
+async def test_a_wrong_password_or_name_stops_the_start(deployment):
+    url = await asyncio.to_thread(deployment.subscribe)
+    for address, name, refusal in (
+        (url.replace("@", "x@"), NAME, redis.exceptions.AuthenticationError),
+        (url, "other", redis.exceptions.NoPermissionError),
+    ):
+        async with RedisBroker(address, logger=None) as broker:
+            with pytest.raises(refusal):
+                await EventStream(broker, name, GroupLostError(name)).start()

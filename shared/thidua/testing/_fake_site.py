@@ -13,6 +13,7 @@ from thidua.contracts import service_of
 from thidua.refusals import Code, problem
 from thidua.signing import parse_jws
 from thidua.signing._trial import TRIAL_TYP
+from thidua.testing._feed_events import as_delivered
 
 if TYPE_CHECKING:
     from thidua.signing import ParsedJws
@@ -85,18 +86,15 @@ class FakeSite(httpx.BaseTransport):
         return receipt
 
     def _add_to_feed(self, payload: dict[str, Any], receipt: dict[str, Any]) -> None:
-        delivery = {
-            "position": receipt["position"],
-            "cursor": str(receipt["position"]),
-            "previous": self._cursor,
-            "eventhash": receipt["hash"],
-            "recordedtime": receipt["rx"],
-            "authority": payload["subject"].partition("/")[0],
-            "cluster": payload["subject"].rpartition("/")[0] or None,
-            "units": payload.get("onbehalfof") or payload["source"].rpartition("/")[2],
-        }
-        self.recorded.append(FeedEvent.model_validate(payload | delivery))
-        self._cursor = delivery["cursor"]
+        event = as_delivered(
+            payload,
+            position=receipt["position"],
+            previous=self._cursor,
+            event_hash=receipt["hash"],
+            units=payload.get("onbehalfof") or payload["source"].rpartition("/")[2],
+        )
+        self.recorded.append(event)
+        self._cursor = event.cursor
 
     def _feed_page(self, query: httpx.QueryParams) -> dict[str, Any]:
         wanted = FeedFilter(
