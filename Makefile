@@ -187,7 +187,6 @@ message-db: $(STAMP)
 	  echo "Không tải được message-db: cần npm. / message-db could not be downloaded: npm is required." >&2; exit 1; }
 
 golden: $(STAMP)
-	@$(BIN)/python -m services.asyncapi
 	@$(BIN)/python -m tests.shared.contracts.schemas
 	@$(BIN)/python -m services.reporting.releases
 	@$(BIN)/python -m tests.released.frozen
@@ -196,6 +195,7 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.shared.exported_events
 	@$(BIN)/python -m tests.docs.service_readmes
 	@$(BIN)/python -m tests.door.event_examples
+	@$(BIN)/python -m services.asyncapi
 	@$(BIN)/python -m tests.door.openapi_document
 	@$(BIN)/python -m tests.audit.known_entries
 	@node shared/verifiers/build.mjs

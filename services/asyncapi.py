@@ -8,6 +8,7 @@ golden`` saves the document.
 from __future__ import annotations
 
 import json
+from datetime import date, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import unquote
@@ -18,18 +19,22 @@ from pydantic import SecretStr
 from pydantic.json_schema import GenerateJsonSchema, models_json_schema
 
 from services.archive.event_source import CURSOR
+from services.archive.outgoing import outgoing_event
 from services.archive.settings import ReportingSettings
 from services.ballots.app import create_app as ballots_app
 from services.ballots.page.routes import BallotsSettings
 from services.combined import create_app as reporting_app
 from services.door.app import create_app as door_app
+from services.door.event_types import summarize_event_type
 from services.door.settings import DoorSettings
+from services.event_examples import example_events
 from services.pledges.app import create_app as pledges_app
+from services.reporting.withholding import TextMask
 from services.units.app import create_app as units_app
-from thidua.clock import format_ms
+from thidua.clock import format_ms, to_ms
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import Envelope
-from thidua.log import Names, write_recorded, write_refused, write_schema_refusal
+from thidua.log import Names, read_entry, write_recorded, write_refused, write_schema_refusal
 from thidua.refusals import Code, problem
 from thidua.service.app import ServiceSettings
 from thidua.service.stream_reader import FOLLOW
@@ -83,29 +88,19 @@ _EXAMPLE_ENVELOPE: Final = {
 DESCRIPTION: Final = (
     "Sự kiện đã ký đi vào qua cổng, được dịch vụ xét và ghi vào nhật ký; hệ thống nhận đọc luồng riêng của mình. / "
     "Signed events enter through the door, are judged by the service that owns their type, and are stored in the log. "
-    "All streams are Redis Streams. Subscribers read the channel `events` with a consumer group; the other channels are "
-    "read without one, and their messages are the fields of one stream entry. Over HTTP, POST /v1/events accepts the "
-    "same JWS, and GET /v1/feed returns the same CloudEvents."
+    "All streams are Redis Streams. A publisher writes to the channel `in` and reads `receipts`, and a subscriber reads "
+    "`events` with a consumer group. The other channels are internal. Unless a message says otherwise, it is the fields "
+    "of one stream entry. Over HTTP, POST /v1/events accepts the same JWS, and GET /v1/feed returns the same CloudEvents."
 )
 SERVER_DESCRIPTION: Final = (
     "Redis ≥ 6.2 or Valkey; the address is the deployment's (THIDUA_REDIS_URL)."
 )
 
 _CHANNELS: Final = {
-    "log": (
-        NAMES.log,
-        "The log: id `<position>-0`, with consecutive positions from 1.",
-        ("entry",),
-    ),
-    "answers": (
-        NAMES.answers,
-        "Answers to events that did not enter the log, the latest ten thousand.",
-        ("answer",),
-    ),
     "in": (
         NAMES.incoming("{publisher}"),
-        "A publisher's own stream: add one field `e` with a compact JWS under any id. Entries are read in order and then trimmed.",
-        ("event",),
+        "A publisher's own stream: add one entry for each signed event, under any id. Entries are read in order and then trimmed.",
+        ("event", "faststream-event"),
     ),
     "receipts": (
         NAMES.receipts("{publisher}"),
@@ -117,6 +112,16 @@ _CHANNELS: Final = {
         "A subscriber's copy of the latest accepted and sealed events, in log order. The id is `<epoch>-<position>`, and the message is the JSON in the field `__data__`.",
         tuple(CONTRACTS),
     ),
+    "log": (
+        NAMES.log,
+        "The log: id `<position>-0`, with consecutive positions from 1.",
+        ("entry",),
+    ),
+    "answers": (
+        NAMES.answers,
+        "Answers to events that did not enter the log, the latest ten thousand.",
+        ("answer",),
+    ),
 } | {
     f"inbox-{service}": (
         NAMES.inbox(service),
@@ -125,12 +130,43 @@ _CHANNELS: Final = {
     )
     for service in SERVICES
 }
-"""The Redis key, description and message names of each channel."""
+"""The Redis key, description and message names of each channel. Viewers keep this order, so an integrator's come first."""
+
+_INTEGRATOR_OPERATIONS: Final = (
+    (
+        "publisher",
+        "send",
+        "in",
+        "Publish a signed event.",
+        (
+            "Either add an entry whose field `e` is the JWS (`XADD KEY * e JWS`), or call FastStream's "
+            "`broker.publish(jws, stream=KEY)`, which puts its envelope into the field `__data__`. If an entry has both "
+            "fields, `e` is used. The outcome arrives on the channel `receipts`, and `reply_to` is ignored."
+        ),
+    ),
+    (
+        "publisher",
+        "receive",
+        "receipts",
+        "Learn whether an event was recorded.",
+        "Read without a consumer group, from an id that precedes the publishing, and look for the event's `hash`.",
+    ),
+    (
+        "subscriber",
+        "receive",
+        "events",
+        "Receive the accepted events.",
+        (
+            "Read with the group that `thidua access subscribe` creates. If an event's `previous` is not the last "
+            "`cursor` that you handled, fetch the gap from GET /v1/feed, as `thidua.subscriber.subscribe` does."
+        ),
+    ),
+)
+"""The operations of other systems, each with a summary and a description."""
 
 _MANUAL_OPERATIONS: Final = (
     ("door", "receive", "in", "The door reads every registered publisher's stream."),
     ("archive", "send", "events", "Each accepted event, once it is sealed."),
-    ("subscriber", "receive", "events", "With the group that `thidua access subscribe` creates."),
     ("door", "send", "receipts", "The door reports the events that it rejected."),
     *(("door", "send", f"inbox-{service}", "Admission, and wake-ups.") for service in SERVICES),
     *((service, "send", f"inbox-{service}", "Wake-ups at deadlines.") for service in SERVICES),
@@ -162,6 +198,17 @@ def build_asyncapi_document() -> Json:
         ),
         *_MANUAL_OPERATIONS,
     ]
+    external = {
+        f"{party}-{action}-{channel}": {
+            **_build_operation(action, channel, summary, "integration"),
+            "description": description,
+        }
+        for party, action, channel, summary, description in _INTEGRATOR_OPERATIONS
+    }
+    internal = {
+        f"{process}-{action}-{channel}": _build_operation(action, channel, summary, "internal")
+        for process, action, channel, summary in sorted(operations)
+    }
     door = specs["door"]
     return {
         "asyncapi": door["asyncapi"],
@@ -169,10 +216,7 @@ def build_asyncapi_document() -> Json:
         "defaultContentType": door["defaultContentType"],
         "servers": {"redis": {**door["servers"]["development"], "description": SERVER_DESCRIPTION}},
         "channels": {name: _build_channel(*definition) for name, definition in _CHANNELS.items()},
-        "operations": {
-            f"{process}-{action}-{channel}": _build_operation(action, channel, sentence)
-            for process, action, channel, sentence in sorted(operations)
-        },
+        "operations": external | internal,
         "components": {
             "messages": _build_messages() | _build_outgoing_messages(),
             "schemas": _build_schemas() | _build_outgoing_schemas(),
@@ -260,8 +304,13 @@ def _build_channel(key: str, description: str, messages: tuple[str, ...]) -> Jso
     }
 
 
-def _build_operation(action: str, channel: str, summary: str) -> Json:
-    return {"action": action, "channel": {"$ref": f"#/channels/{channel}"}, "summary": summary}
+def _build_operation(action: str, channel: str, summary: str, tag: str) -> Json:
+    return {
+        "action": action,
+        "channel": {"$ref": f"#/channels/{channel}"},
+        "summary": summary,
+        "tags": [{"name": tag}],
+    }
 
 
 def _build_message(
@@ -303,6 +352,13 @@ def _build_messages() -> Json:
         "event": _build_message(
             "Sự kiện / event", "One signed event.", {"e": jws}, {"e": JWS}, optional=trace
         ),
+        "faststream-event": {
+            "title": "Sự kiện gửi bằng FastStream / event sent with FastStream",
+            "summary": "One signed event, as the body of FastStream's binary envelope in the field `__data__`.",
+            "contentType": "text/plain",
+            "payload": jws,
+            "examples": [{"payload": JWS}],
+        },
         "arrival": _build_message(
             "Sự kiện đến / arrival",
             "An event that the door admitted, with its arrival time.",
@@ -346,17 +402,53 @@ def _build_messages() -> Json:
 
 
 def _build_outgoing_messages() -> Json:
-    """Build one message for each event type that subscribers receive."""
+    """Build one message for each event type that subscribers receive, with the catalogue's words and example."""
     messages = {}
     for name, contract in CONTRACTS.items():
         data = {"$ref": f"#/components/schemas/{_DATA_PREFIX}{contract.data.__name__}"}
         own = {"type": "object", "properties": {"type": {"const": name}, "data": data}}
+        listed = summarize_event_type(name)
         messages[name] = {
             "name": name,
+            "title": f"{listed['name_vi']} / {name.removeprefix('thidua.')}",
+            "summary": listed["says"],
             "contentType": "application/cloudevents+json",
             "payload": {"allOf": [{"$ref": "#/components/schemas/OutgoingEvent"}, own]},
+            "examples": [{"payload": _delivered_example(name)}],
         }
     return messages
+
+
+class _ExampleMemberships:
+    """The memberships of the example year, in which every event about the whole cluster concerns the same units."""
+
+    UNITS: Final = ("CBG", "DBN", "HGI", "LCA", "LCH", "LSN", "SLA")
+
+    def members(self, authority: str, cluster: str | None, day: date) -> Iterable[str]:  # noqa: ARG002 - a protocol
+        return self.UNITS
+
+    def audience(self, cycle: str, event: str, day: date) -> Iterable[str]:  # noqa: ARG002 - a protocol
+        return self.UNITS
+
+    def key_owner(self, kid: str) -> str | None:  # noqa: ARG002 - a protocol
+        return None
+
+
+def _delivered_example(wire_type: str) -> Json:
+    """Return the catalogue's example of a type as the archive would deliver it, at an invented position."""
+    event = example_events()[wire_type]
+    jws = sign(json.dumps(event, ensure_ascii=False).encode(), KEY, "example")
+    arrival = to_ms(datetime.fromisoformat(event["time"]))
+    raw = write_recorded(arrival, f"{CONTRACTS[wire_type].service}/1", jws.encode())
+    delivered = outgoing_event(
+        read_entry(131, raw),
+        cursor="131-5d1c6b7a90e2f348",
+        previous="130-c47e09ab21f6d583",
+        memberships=_ExampleMemberships(),
+        mask=TextMask(),
+    )
+    document: Json = json.loads(delivered.json)
+    return document
 
 
 def _build_outgoing_schemas() -> Json:

@@ -10,8 +10,10 @@ from typing import Any
 from jsonschema import Draft202012Validator
 
 from services.asyncapi import DOCUMENT_PATH, KEY, asyncapi_json_text
+from services.door.event_types import describe_event_type
 from tests.archive.growing_log import growing_log
 from tests.reporting.year import year_2020
+from thidua.client.feed import FeedEvent
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import read_envelope
 from thidua.log import Names, read_entry
@@ -67,9 +69,31 @@ def test_every_process_follows_what_it_must() -> None:
         *(f"{service}-receive-inbox-{service}" for service in SERVICES),
         *(f"{who}-receive-log" for who in (*SERVICES, "door", "projector", "archive")),
         "door-receive-in",
+        "publisher-receive-receipts",
         "subscriber-receive-events",
         "door-receive-answers",
     } == FOLLOWS
+
+
+def test_the_channels_and_operations_of_an_integrator_come_first() -> None:
+    assert list(SAID["channels"])[:3] == ["in", "receipts", "events"]
+    assert list(SAID["operations"])[:3] == [
+        "publisher-send-in",
+        "publisher-receive-receipts",
+        "subscriber-receive-events",
+    ]
+    assert list(SAID["channels"]["in"]["messages"]) == ["event", "faststream-event"]
+
+
+def test_every_event_type_has_the_summary_and_the_example_of_the_catalogue() -> None:
+    for name in CONTRACTS:
+        listed = describe_event_type(name)
+        message = SAID["components"]["messages"][name]
+        [example] = [example["payload"] for example in message["examples"]]
+        assert message["summary"] == listed["says"] != ""
+        for attribute in ("id", "source", "type", "subject", "data"):
+            assert example[attribute] == listed["example"][attribute]
+        assert isinstance(FeedEvent.model_validate(example).data, CONTRACTS[name].data)
 
 
 def test_every_reference_and_every_parameter_of_an_address_is_there() -> None:
