@@ -73,7 +73,7 @@ POLICY: Final = (
         AccessLevel.MEMBER, "/su-kien/** /dinh-chinh/** /tu-choi /de-rieng /kiem-tra /bien-nhan"
     ),
     AccessRule(AccessLevel.MEMBER, "/thong-ke /in-thu /in-thu.docx"),
-    AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien"),
+    AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien /truc-tiep/**"),
     # The portal: the API and the archive.
     AccessRule(AccessLevel.MEMBER, "/v1/feed /v1/key-leak"),
     AccessRule(AccessLevel.CALENDAR, "/v1/units/*/calendar.ics", _READ),

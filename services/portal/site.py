@@ -19,6 +19,8 @@ from services.portal.core.desk.scripts import script_routes
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.history_cache import ReadModelProvider, capture_as_of_parameter
 from services.portal.core.ledger.ledger import LiveLedger
+from services.portal.core.live_parts import LIVE, LiveParts
+from services.portal.core.log_watcher import LogWatcher
 from services.portal.core.rendering.branding import LOGO_URL, Branding
 from services.portal.core.rendering.errors import add_error_handlers
 from services.portal.core.rendering.renderer import Renderer
@@ -117,6 +119,7 @@ FEATURES: Final = (
     task_forms.FEATURE,
     excel.FEATURE,
 )
+_LANGUAGE_PREFIXES: Final = (("vi", ""), ("en", "/en"))
 _CORE: Final = Path(__file__).parent / "core"
 STATIC: Final = _CORE / "rendering" / "static"
 _FOLDERS: Final = (
@@ -168,9 +171,14 @@ def add_site(
     read_models = ReadModelProvider(engine, archive, FiledPapers(boxes))
     app.state.read_models, app.state.access = read_models, access
     app.state.ledger = LiveLedger(archive, engine=engine)
-    site = Site(read_models, archive, boxes, app.state.ledger, renderer, sandbox)
-    # Routes are tried in order, and one event can cause hundreds of feed requests.
-    add_feed(app, EventSource(archive, engine))
+    watcher = LogWatcher(EventSource(archive, engine))
+    app.state.live_parts = LiveParts(watcher)
+    site = Site(
+        read_models, archive, boxes, app.state.ledger, renderer, sandbox, app.state.live_parts
+    )
+    # Routes are tried in order, and one event can cause hundreds of requests for the feed and the live parts.
+    add_feed(app, watcher)
+    _add_live_parts(app, site)
     _add_api(app, site)
     _add_pages(app, site)
     _add_desk(app, site)
@@ -190,6 +198,15 @@ def add_site(
     gate = PortalAccessCallbacks(read_models, renderer, app.state.ledger)
     app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
     app.add_middleware(_SecurityHeaders)
+
+
+def _add_live_parts(app: FastAPI, site: Site) -> None:
+    for language, prefix in _LANGUAGE_PREFIXES:
+        for feature in FEATURES:
+            for build in feature.live_parts:
+                app.include_router(
+                    build(site, language), prefix=f"{prefix}{LIVE}", include_in_schema=False
+                )
 
 
 def _add_api(app: FastAPI, site: Site) -> None:
@@ -214,7 +231,7 @@ def _add_pages(app: FastAPI, site: Site) -> None:
     for feature in FEATURES:
         for build_files in feature.files:
             include(build_files(site))
-    for language, prefix in (("vi", ""), ("en", "/en")):
+    for language, prefix in _LANGUAGE_PREFIXES:
         for feature in FEATURES:
             for build in feature.pages:
                 include(build(site, language), prefix=prefix)

@@ -19,7 +19,7 @@ from services.reporting.withholding import TextMask, maskable_columns
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator, Mapping
 
     from sqlalchemy import ColumnElement, Connection, CursorResult, Engine, Select
 
@@ -113,13 +113,21 @@ class ReadSnapshot:
         return cast("T", self._shared[build])
 
     def newest_rows(
-        self, table: Table, by: str, *, most: int, before: int | None = None, **equals: object
+        self,
+        table: Table,
+        by: str,
+        *,
+        most: int,
+        before: int | None = None,
+        starting: Mapping[str, str] | None = None,
+        **equals: object,
     ) -> list[Row]:
         """
         Return a table's rows in descending order of one column.
 
         The argument *by* names the column, and *most* limits the number of rows. If *before* is given, only
-        rows with a smaller value in that column are returned.
+        rows with a smaller value in that column are returned. *starting* gives columns whose text must begin
+        with a prefix.
         """
         if not self.has_table(table):
             return []
@@ -127,6 +135,10 @@ class ReadSnapshot:
         statement = self._select(table, equals).order_by(column.desc()).limit(most)
         if before is not None:
             statement = statement.where(column < before)
+        for name, prefix in (starting or {}).items():
+            statement = statement.where(
+                self.table(table).c[name].startswith(prefix, autoescape=True)
+            )
         result = self.connection.execute(statement).mappings()
         return self._mask_withheld_text(
             table, [self._fill_missing_columns(table, dict(row)) for row in result]

@@ -17,6 +17,7 @@ from faststream.redis import RedisBroker
 from typer.testing import CliRunner
 
 from services.archive.event_streams import StreamPublisher
+from services.portal.core.log_watcher import LogWatcher
 from services.portal.features.feed.feed import add_feed
 from services.tools.operations import redis_access
 from services.tools.operations.provision import ACCESS_LIST, SecretsFolder
@@ -93,7 +94,7 @@ def deployment(tmp_path):
 @asynccontextmanager
 async def serving_feed(log, port=None):
     app, port = FastAPI(), port or free_port()
-    add_feed(app, log.source)
+    add_feed(app, LogWatcher(log.source))
     server = uvicorn.Server(uvicorn.Config(app, LOOPBACK, port, ws="none", log_config=None))
     serving = asyncio.create_task(server.serve())
     await until(lambda: server.started, "the feed's server")

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.live_parts import LiveParts
     from services.portal.core.rendering.renderer import Renderer
 
 CYCLE_API: Final = "/cycles/{authority}/{cluster}/{year}"
@@ -44,6 +45,8 @@ class Feature:
     """Public downloads, which have no language prefix."""
     pages: Sequence[Callable[[Site, str], APIRouter]] = ()
     """Public pages, built once for ``vi`` and once for ``en``."""
+    live_parts: Sequence[Callable[[Site, str], APIRouter]] = ()
+    """The parts with which pages follow the log, under ``LIVE``, built once for each language."""
     desk: Sequence[Callable[[ReadModelProvider, Renderer, LiveLedger], APIRouter]] = ()
     """Pages of the workspace, in both languages."""
     libraries: Sequence[Path] = ()
@@ -60,6 +63,7 @@ class Site:
     live: LiveLedger
     renderer: Renderer
     sandbox: bool
+    live_parts: LiveParts
 
     def answer(self, read: ReadSnapshot, data: Any) -> Answer[Any]:
         """Wrap *data* in the API's envelope."""

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from hashlib import sha256
 from typing import TYPE_CHECKING
 
+from thidua.deciding.genesis import BY as GENESIS
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
@@ -48,6 +49,14 @@ def read_archived_entry_bytes(archive: SealedLog, position: int) -> bytes | None
     if newest is None or not 1 <= position <= newest.size:
         return None
     return next(raw for _, raw in archive.tile_folder(newest.size).entries(position - 1, position))
+
+
+def count_founding_entries(archive: SealedLog) -> int:
+    """Return the number of entries with which the log was founded. No service decided those."""
+    for position, raw in archive.tile_folder().entries(0, archive.position):
+        if read_entry(position, raw).by != GENESIS:
+            return position - 1
+    return archive.position
 
 
 def read_archived_entry_with_proof(archive: SealedLog, position: int) -> SealedEntry | None:

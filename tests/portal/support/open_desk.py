@@ -147,6 +147,9 @@ class OpenDesk(Served):
             branding=Branding(mail_from=self.mail_from),
         )
 
+    def leave(self) -> None:
+        self._site.state.leave()
+
     def url(self, path: str) -> str:
         """Return the URL of a page."""
         return f"http://{LOOPBACK}:{self.port}{path}"

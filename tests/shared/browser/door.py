@@ -41,7 +41,17 @@ class Served:
         """Handle one ASGI request."""
         raise NotImplementedError
 
+    def leave(self) -> None:
+        """Answer the requests that are waiting, in the server's thread, as a stopping service does."""
+
     def __enter__(self) -> Self:
+        served = self
+
+        class Server(uvicorn.Server):
+            async def shutdown(self, sockets=None):
+                served.leave()
+                await super().shutdown(sockets)
+
         config = uvicorn.Config(
             self.app,
             LOOPBACK,
@@ -51,7 +61,7 @@ class Served:
             ws="none",
             interface="asgi3",
         )
-        self._server = uvicorn.Server(config)
+        self._server = Server(config)
         self._thread = threading.Thread(target=self._server.run, daemon=True)
         self._thread.start()
         wait_until(lambda: self._server.started, "the page's server listens")

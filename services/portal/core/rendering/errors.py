@@ -116,6 +116,13 @@ class LogLoadingError(RetryError):
         super().__init__("the log is still being read")
 
 
+class TooManyWaitingError(RetryError):
+    """The error raised when a page cannot wait for the log: too many do, or the process is stopping."""
+
+    def __init__(self) -> None:
+        super().__init__("this process takes no further waiting page")
+
+
 def require_found(value: Any, given: object) -> Any:
     """
     Return *value*, or raise :class:`NotFoundError` if it is ``None``.
@@ -197,6 +204,10 @@ def add_error_handlers(
 
     async def handle_service_unavailable(request: Request, error: Exception) -> Response:
         log.warning("read_models_away", error=type(error).__name__)
+        return await ask_to_retry(request, error)
+
+    @app.exception_handler(TooManyWaitingError)
+    async def ask_to_retry(request: Request, _error: Exception) -> Response:
         document = problem(Code.BUSY, {"seconds": RETRY_SECONDS}) | _UNAVAILABLE_MESSAGES
         return render_error_response(request, document, {"retry-after": str(RETRY_SECONDS)})
 

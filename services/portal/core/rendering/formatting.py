@@ -247,12 +247,10 @@ class Formatter:
         """Return the short name of a unit, cluster or authority, or its English name on an English page if it has one."""
         if self._names is None:
             return code
-        in_full = self.english and not self._lacks_english_name(code)
-        return self.full_name(code) if in_full else self._names.short_name(code, self._day)
+        return self._names.name_in_text(code, self._day, english=self.english)
 
     def _lacks_english_name(self, code: str) -> bool:
-        names = self._names
-        return names is not None and names.full_name(code, english=True) == names.full_name(code)
+        return self._names is not None and not self._names.has_english_name(code)
 
     def full_name(self, code: str) -> str:
         """Return the full name of a unit, an authority, or a cluster given as ``<authority>/<cluster>``."""

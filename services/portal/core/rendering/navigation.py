@@ -12,6 +12,7 @@ REFUSAL_CATALOGUE: Final = f"{HELP}/tu-choi"
 SITE_PAGES: Final = {
     "/": ("Kết quả", "Results"),
     "/ban-lam-viec": ("Bàn làm việc", "Desk"),
+    "/su-kien": ("Sự kiện", "Events"),
     "/tim": ("Tìm kiếm", "Search"),
     HELP: ("Trợ giúp", "Help"),
 }
@@ -19,7 +20,6 @@ SITE_PAGES: Final = {
 
 VERIFICATION_PAGES: Final = {
     "/kiem-tra": ("Kiểm tra sổ", "Audit"),
-    "/su-kien": ("Nhật ký", "Timeline"),
     "/tu-choi": ("Nội dung bị từ chối", "Refused submissions"),
     "/bien-nhan": ("Kiểm tra biên nhận", "Check a receipt"),
 }

@@ -68,7 +68,7 @@ class ListQuery:
         return EVENT_TYPES.get(self.type or "")
 
 
-def _parse_list_query(
+async def _parse_list_query(
     request: Request,
     subject: Annotated[str | None, Query(pattern=SUBJECT)] = None,
     unit: Annotated[str | None, Query(pattern=r"^([A-Z0-9-]{2,16})?$")] = None,

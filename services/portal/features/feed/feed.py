@@ -20,6 +20,7 @@ from services.archive.event_source import (
 )
 from services.archive.pending_takedowns import TakedownsPendingError
 from services.portal.core.api_responses import ERROR_RESPONSES
+from services.portal.core.log_watcher import MAX_WAIT_SECONDS, LogWatcher
 from services.portal.core.rendering.errors import PROBLEM, RETRY_SECONDS, InvalidParameterError
 from services.portal.core.rendering.parameters import EVENT_TYPES
 from services.portal.features.feed.long_polling import (
@@ -33,10 +34,6 @@ from thidua.refusals import Code, problem
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-    from services.archive.event_source import EventSource
-
-MAX_WAIT_SECONDS: Final = 25
-"""The longest wait, which is below the 30 seconds after which many proxies give up."""
 _ASYNCAPI: Final = Path(__file__).parents[3] / "asyncapi.json"
 _REPEATABLE: Final = ("type", "cluster", "unit")
 _NO_STORE: Final = {"cache-control": "no-store"}
@@ -67,17 +64,17 @@ class FeedResponse(BaseModel):
     more: bool = Field(description="Whether the log goes on after the cursor")
 
 
-def add_feed(app: FastAPI, source: EventSource) -> None:
+def add_feed(app: FastAPI, watcher: LogWatcher) -> None:
     """Add the feed and its AsyncAPI document, and let the server end its long polls on shutdown."""
-    app.state.long_polls = polls = LongPollingFeedReader(source)
-    app.state.leave = polls.leave
+    app.state.long_polls = polls = LongPollingFeedReader(watcher)
+    app.state.leave = watcher.leave
     registered = EVERYTHING
     routes = APIRouter()
 
     async def check_names(wanted: FeedFilter) -> None:
         nonlocal registered
         if any(_unknown_filter_values(wanted, registered)):
-            registered = await asyncio.to_thread(source.registered)
+            registered = await asyncio.to_thread(watcher.source.registered)
             for name, given, known in _unknown_filter_values(wanted, registered):
                 raise InvalidParameterError.suggesting(name, given, known)
 

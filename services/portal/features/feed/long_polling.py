@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 import asyncio
-from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy.exc import SQLAlchemyError
-
 from services.archive.event_source import EVERYTHING, Batch, position_of, take_batch
-from thidua.errors import ThiduaError
 
 if TYPE_CHECKING:
-    from services.archive.event_source import EventSource
+    from services.portal.core.log_watcher import LogWatcher
     from thidua.client.feed import FeedFilter
 
 MAX_LIMIT: Final = 500
 MAX_WAITING_REQUESTS: Final = 1000
-_POLL_SECONDS: Final = 0.05
 _CACHED_BATCHES: Final = 16
 _READING_THREADS: Final = 2
 """The number of concurrent reads. More would take threads and database connections from the pages."""
@@ -27,25 +22,13 @@ _READING_THREADS: Final = 2
 class LongPollingFeedReader:
     """The reader that serves the event feed by long polling. A waiting request holds neither a thread nor a database connection."""
 
-    def __init__(self, source: EventSource) -> None:
-        self.source = source
+    def __init__(self, watcher: LogWatcher) -> None:
+        self.source = watcher.source
+        self.waiting = 0
+        self._watcher = watcher
         self._batches: dict[tuple[str, int], asyncio.Task[Batch]] = {}
         self._batches_root: bytes | None = None
         self._readers = asyncio.Semaphore(_READING_THREADS)
-        self._waiting: dict[asyncio.Event, int] = {}
-        self._watcher: asyncio.Task[None] | None = None
-        self._is_leaving = False
-
-    @property
-    def waiting(self) -> int:
-        """The number of requests that are waiting for new events."""
-        return len(self._waiting)
-
-    def leave(self) -> None:
-        """Answer the waiting requests now, because the process is stopping."""
-        self._is_leaving = True
-        for wake_up in self._waiting:
-            wake_up.set()
 
     async def read(self, after: str, wanted: FeedFilter, limit: int, wait: float) -> Batch:
         """Return the matching events after a cursor, waiting up to *wait* seconds if the log has none yet."""
@@ -58,10 +41,14 @@ class LongPollingFeedReader:
             events, is_full = take_batch(filter(wanted.matches, batch.events), limit)
             if is_full and events[-1] is not batch.events[-1]:
                 return Batch(events, events[-1].cursor, more=True)
-            if events or batch.more or self._is_leaving or clock() >= deadline:
+            if events or batch.more or self._watcher.is_leaving or clock() >= deadline:
                 return batch._replace(events=events)
             after = batch.cursor
-            await self._wait_for_entry(position_of(after), deadline)
+            self.waiting += 1
+            try:
+                await self._watcher.wait_for_entry(position_of(after), deadline)
+            finally:
+                self.waiting -= 1
 
     async def _read_once_for_all_waiters(self, after: str, limit: int) -> Batch:
         """Read the events after a cursor, sharing one read among all requests with that cursor until the archive changes."""
@@ -92,35 +79,3 @@ class LongPollingFeedReader:
             is_failed or position_of(read.result().cursor) < sealed
         ):
             del self._batches[key]
-
-    async def _wait_for_entry(self, position: int, deadline: float) -> None:
-        wake_up = asyncio.Event()
-        self._waiting[wake_up] = position
-        if self._watcher is None or self._watcher.done():
-            self._watcher = asyncio.create_task(self._poll_for_new_events())
-        try:
-            with suppress(TimeoutError):
-                async with asyncio.timeout_at(deadline):
-                    await wake_up.wait()
-        finally:
-            del self._waiting[wake_up]
-
-    async def _poll_for_new_events(self) -> None:
-        """
-        Poll for new events, and wake each waiting request when there are events after its position.
-
-        The database is queried only after the archive has grown.
-        """
-        head = 0
-        while self._waiting:
-            try:
-                sealed = self.source.archive.position
-                if head != sealed:
-                    head = (await asyncio.to_thread(self.source.head)).position
-            except (OSError, SQLAlchemyError, ThiduaError):
-                # Each request reads again and reports the error itself.
-                head = sealed = -1
-            for wake_up, position in self._waiting.items():
-                if position < head or position > sealed:
-                    wake_up.set()
-            await asyncio.sleep(_POLL_SECONDS)

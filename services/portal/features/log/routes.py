@@ -14,9 +14,9 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import Feature
+from services.portal.features.log.events_page import events_page, live_events
 from services.portal.features.log.judge_upgrade import judge_upgrade_pages
 from services.portal.features.log.restore_page import restore_pages
-from services.portal.features.registry.routes import UNITS_PER_PAGE
 from services.reporting.projections.log.parked import ParkedEntry, parked_entries
 from services.reporting.projections.log.refused import (
     RefusedEvent,
@@ -27,19 +27,9 @@ from services.reporting.projections.log.timeline import (
     TimelineEntry,
     count_entries_by_outcome,
     find_timeline_entry,
-    recorded_event_types,
     timeline_entries,
 )
-from services.reporting.projections.registry.organisations import read_shared_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.registry.units import memberships
-from services.reporting.projections.registry.units import units as unit_table
-from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.snapshot import ReadSnapshot
-from thidua.contracts._subject import parse_subject
-from thidua.text import collation_key
-from thidua.words.events import event_name
-from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -105,36 +95,6 @@ def _api(site: Site) -> APIRouter:
 def _pages(site: Site, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
-    @routes.get("/su-kien")
-    def timeline_page(part: given.ListParameters) -> HTMLResponse:
-        with site.read_models.open_snapshot() as read:
-            entries = _list_timeline(read, part)
-            more = (
-                {**part.filters, "before": entries[-1].position}
-                if len(entries) == part.most
-                else None
-            )
-            terms = CLUSTER if language == "en" else read_shared_terminology(read)
-            return site.renderer.render_page(
-                "timeline.html",
-                language,
-                "/su-kien",
-                read,
-                source="/v1/timeline",
-                entries=entries,
-                more=more,
-                part=part,
-                cycles=all_cycles(read),
-                units=_unit_choices(read, part),
-                types=sorted(
-                    (
-                        (event_type, terms.say(event_name(event_type, language)))
-                        for event_type in recorded_event_types(read)
-                    ),
-                    key=lambda pair: collation_key(pair[1]),
-                ),
-            )
-
     @routes.get("/tu-choi")
     def refused_events_page(part: given.ListParameters) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
@@ -184,18 +144,10 @@ def _list_refused(read: ReadSnapshot, query: given.ListQuery) -> list[RefusedEve
     )
 
 
-def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
-    """Return the units to offer in the timeline's filter: the members of the selected cycle, or all units if there are few."""
-    if query.subject and parse_subject(query.subject).is_cycle:
-        subject = parse_subject(query.subject)
-        rows = read.rows(memberships, authority=subject.authority, cluster=subject.cluster)
-    else:
-        rows = read.rows(unit_table) if read.count(unit_table) <= UNITS_PER_PAGE else []
-    return get_name_lookup(read).sort_by_name(
-        {row["unit"] for row in rows} | ({query.unit} if query.unit else set())
-    )
-
-
 FEATURE: Final = Feature(
-    Path(__file__).parent, api=[_api], pages=[_pages], desk=[judge_upgrade_pages, restore_pages]
+    Path(__file__).parent,
+    api=[_api],
+    pages=[events_page, _pages],
+    live_parts=[live_events],
+    desk=[judge_upgrade_pages, restore_pages],
 )

@@ -175,13 +175,20 @@ def timeline_entries(
     unit: str | None = None,
     type: str | set[str] | None = None,  # noqa: A002 - the CloudEvents attribute name
     source: str | None = None,
+    service: str | None = None,
     most: int = 100,
     before: int | None = None,
 ) -> list[TimelineEntry]:
     """Return the most recent timeline entries that match the filters, newest first, optionally *before* a position."""
     arguments = {"subject": subject, "unit": unit, "type": type, "source": source}
     filters = {name: value for name, value in arguments.items() if value is not None}
-    rows = read.newest_rows(timeline, "position", most=most, before=before, **filters)
+    starting = {}
+    if service is not None:
+        # By its prefix, because a service also refuses types that it does not know.
+        starting["type"] = f"thidua.{service}."
+    rows = read.newest_rows(
+        timeline, "position", most=most, before=before, starting=starting, **filters
+    )
     return _describe_rows(read, rows)
 
 

@@ -149,9 +149,9 @@ def publisher_display_name(
     if kind == "services":
         word = WORDS["service"].get(code)
         return code if word is None else word.en if language == "en" else word.vi
-    if language == "en":
-        return names.full_name(code, day, english=True)
-    return names.short_name(code, day) if kind == "units" else names.authority_or_cluster_name(code)
+    if kind == "units":
+        return names.name_in_text(code, day, english=language == "en")
+    return names.authority_or_cluster_name(code, english=language == "en")
 
 
 def _format_fact(
@@ -192,11 +192,7 @@ def _format_code(name: str, value: str, names: UnitNameLookup, language: str, da
         return value.rpartition("/")[2]
     if name == "owner":
         return publisher_display_name(value, names, language, day)
-    return (
-        names.full_name(value, day, english=True)
-        if language == "en"
-        else names.short_name(value, day)
-    )
+    return names.name_in_text(value, day, english=language == "en")
 
 
 def _format_integer(name: str, value: int, language: str) -> str:

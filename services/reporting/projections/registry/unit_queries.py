@@ -178,6 +178,15 @@ class UnitNameLookup:
             return self.authority_or_cluster_name(code)
         return name.short_vi
 
+    def name_in_text(self, code: str, day: date | None = None, *, english: bool) -> str:
+        """Return the short Vietnamese name, or in an English text the English name if there is one."""
+        if english and self.has_english_name(code):
+            return self.full_name(code, day, english=True)
+        return self.short_name(code, day)
+
+    def has_english_name(self, code: str) -> bool:
+        return self.full_name(code, english=True) != self.full_name(code)
+
     def sort_by_name(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units or clusters, sorted by their present short names."""
         codes = list(codes)

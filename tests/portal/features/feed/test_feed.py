@@ -7,6 +7,7 @@ import pytest
 from fastapi import FastAPI
 
 from services.archive import event_source
+from services.portal.core.log_watcher import LogWatcher
 from services.portal.features.feed import feed
 from services.portal.features.feed.feed import add_feed
 from tests.archive.growing_log import SECRET, adjustment, growing_log
@@ -23,7 +24,7 @@ def log(tmp_path):
 @pytest.fixture
 def app(log):
     app = FastAPI()
-    add_feed(app, log.source)
+    add_feed(app, LogWatcher(log.source))
     return app
 
 

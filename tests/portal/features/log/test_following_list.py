@@ -1,0 +1,117 @@
+"""The newest page of the list of events in a browser: what it updates, and what it leaves alone."""
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.portal.support.open_desk import OpenDesk
+from thidua.contracts.units import ReportSubmitted
+
+# This site has no door, so the diagram's requests for its status fail.
+pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
+LIVE = "**/truc-tiep/**"
+HIDE = """(hidden) => {
+  Object.defineProperty(document, "hidden", { value: hidden, configurable: true });
+  document.dispatchEvent(new Event("visibilitychange"));
+}"""
+
+
+@pytest.fixture
+def desk(tmp_path):
+    with OpenDesk(tmp_path, until=lambda line: ReportSubmitted.word() in line.type) as desk:
+        yield desk
+
+
+def is_poll(request):
+    return "/truc-tiep/" in request.url
+
+
+def open_list(page, desk, query=""):
+    with page.expect_request(lambda request: is_poll(request) and request.headers["if-none-match"]):
+        page.goto(desk.url(f"/en/su-kien{query}"))
+
+
+def play_line(desk):
+    """Record the scenario's next line, and return the selector of the newest row."""
+    line = desk.next_line
+    desk.play_on(lambda other: other is not line)
+    return f'tr[data-position="{len(desk.door.raw)}"]'
+
+
+def play_line_until_received(page, desk):
+    with page.expect_request(is_poll):
+        return play_line(desk)
+
+
+def test_an_updated_list_equals_a_reloaded_one_and_keeps_the_focus(page, desk):
+    open_list(page, desk, "?most=5")
+    link = page.locator("#events tbody a").first
+    link.focus()
+    focused = page.evaluate_handle("document.activeElement")
+    expect(page.locator(play_line(desk))).to_be_visible()
+    assert page.evaluate("(link) => document.activeElement === link", focused)
+    parts = page.locator("#latest, #events tbody tr, #earlier")
+    updated = parts.evaluate_all("(parts) => parts.map((part) => part.innerHTML)")
+    permanent = page.locator("#link-then").input_value()
+    page.reload()
+    assert parts.evaluate_all("(parts) => parts.map((part) => part.innerHTML)") == updated
+    assert page.locator("#link-then").input_value() == permanent
+
+
+def test_a_row_in_focus_stays_although_it_is_no_longer_among_the_newest(page, desk):
+    open_list(page, desk, "?most=1")
+    page.locator("#events tbody a").first.focus()
+    row = page.locator(play_line_until_received(page, desk))
+    expect(row).to_have_count(0)
+    page.locator("#pause").focus()
+    expect(row).to_be_visible()
+
+
+def test_rows_that_the_reader_has_scrolled_to_do_not_move(page, desk):
+    page.set_viewport_size({"width": 390, "height": 844})
+    open_list(page, desk)
+    read = page.locator('tr[data-position="20"]')
+    read.scroll_into_view_if_needed()
+    expect(page.locator("#status-lost")).to_be_visible()
+    place = read.bounding_box()
+    row = page.locator(play_line_until_received(page, desk))
+    assert read.bounding_box() == place
+    assert page.evaluate("document.documentElement.scrollWidth") == 390
+    page.evaluate("scrollTo(0, 0)")
+    expect(row).to_have_count(1)
+
+
+def test_a_paused_list_shows_what_it_missed_when_it_is_resumed(page, desk):
+    open_list(page, desk, "?type=report-submitted")
+    expect(page.locator("#no-events")).to_be_visible()
+    page.get_by_role("button", name="Pause").click()
+    row = page.locator(play_line_until_received(page, desk))
+    expect(row).to_have_count(0)
+    page.get_by_role("button", name="Resume").click()
+    expect(row).to_be_visible()
+    expect(page.locator("#no-events")).to_be_hidden()
+
+
+def test_a_hidden_tab_gives_up_its_request_and_asks_again_when_it_is_shown(page, desk):
+    open_list(page, desk)
+    with page.expect_event("requestfailed", is_poll):
+        page.evaluate(HIDE, True)
+    asked = []
+    page.on("request", lambda request: asked.append(request.url))
+    row = page.locator(play_line(desk))
+    expect(page.locator('[data-state="live"]')).to_be_visible()
+    assert [url for url in asked if "/truc-tiep/" in url] == []
+    page.evaluate(HIDE, False)
+    expect(row).to_be_visible()
+
+
+def test_after_an_unanswered_request_the_page_says_that_it_is_out_of_date_and_asks_again(
+    page, desk
+):
+    page.clock.install()
+    page.route(LIVE, lambda route: None, times=1)
+    with page.expect_request(is_poll):
+        page.goto(desk.url("/en/su-kien"))
+    page.clock.fast_forward(30_000)
+    expect(page.get_by_text("the list may be out of date")).to_be_visible()
+    expect(page.locator(play_line(desk))).to_be_visible()
+    expect(page.get_by_text("the list may be out of date")).to_be_hidden()
