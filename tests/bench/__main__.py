@@ -48,6 +48,7 @@ from tests.bench.sustained import load_held
 from tests.bench.table_reader import imports_measured
 from tests.bench.trustee import trustee_timed
 from tests.bench.voting import voted
+from tests.bench.watching import measure_watching
 from tests.bench.workbooks import workbook_read
 from tests.bench.year_tables import grids_reviewed
 from tests.bench.years import years_held
@@ -71,6 +72,7 @@ LONG: Final = (
     "rate",
     "signed-pdf",
     "hall",
+    "watching",
 )
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -159,17 +161,13 @@ def main() -> int:
             if "commit-point" in parts:
                 load = SHORT_COMMIT_POINT if options.short else FULL_COMMIT_POINT
                 measure_commit_point(report, folder / "commit-point", load)
-            if "rate" in parts:
-                load = SHORT_COMMIT_POINT if options.short else FULL_RATE
-                measure_rate(report, folder / "rate", load)
+            for part, measure in (("rate", measure_rate), ("watching", measure_watching)):
+                if part in parts:
+                    load = SHORT_COMMIT_POINT if options.short else FULL_RATE
+                    measure(report, folder / part, load)
             if "hall" in parts:
                 measure_hall(report, folder / "hall", 64, 1 if options.short else 3)
-            if "reader" in parts:
-                imports_measured(report, folder / "reader", 1 if options.short else 3)
-            if "titles" in parts:
-                titles_measured(report, folder / "titles", 1 if options.short else 3)
-            if "import" in parts:
-                units_imported(report, folder / "import", 2 if options.short else 100)
+            _run_import_parts(report, folder, parts, short=options.short)
     print(report.table())
     runs, events, many, _ = SHORT if options.short else FULL
     document = report.document(runs=runs, events=events, most=many, short=options.short)
@@ -178,6 +176,15 @@ def main() -> int:
     else:
         print(document)
     return 0
+
+
+def _run_import_parts(report: Report, folder: Path, parts: Sequence[str], *, short: bool) -> None:
+    if "reader" in parts:
+        imports_measured(report, folder / "reader", 1 if short else 3)
+    if "titles" in parts:
+        titles_measured(report, folder / "titles", 1 if short else 3)
+    if "import" in parts:
+        units_imported(report, folder / "import", 2 if short else 100)
 
 
 def _run_parts(

@@ -37,6 +37,8 @@ class StubServers:
     """An event that is set when the first bytes of a request body arrive."""
     may_answer: Event = field(default_factory=Event)
     """An event that releases the pending requests for ``/…/slow``."""
+    held: list[str] = field(default_factory=list)
+    """The targets of all such requests so far."""
 
     def stop(self, name: str) -> None:
         """Stop a stub server and close its port."""
@@ -57,6 +59,7 @@ def _answering(house: StubServers, name: str) -> type[BaseHTTPRequestHandler]:
                 house.begun.set()
             body += self.rfile.read(size - len(body))
             if "/slow" in self.path:
+                house.held.append(self.path)
                 house.may_answer.wait()
             echo = {
                 "process": name,
@@ -93,6 +96,7 @@ def house() -> Iterator[StubServers]:
     stubs = StubServers()
     for name in PROCESSES:
         server = ThreadingHTTPServer((LOOPBACK, 0), _answering(stubs, name))
+        server.socket.listen(256)
         Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
         stubs.servers[name] = server
     yield stubs

@@ -14,6 +14,7 @@ from services.routing import PROXY, ROUTES, nginx_map, process_for_path
 from services.tools.runtime.proxy import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
 from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -147,6 +148,28 @@ def test_who_waits_for_a_judgement_holds_up_nobody(site: Site) -> None:
         assert not any(one.done() for one in waiting)
         site.behind.may_answer.set()
         assert {one.result()["process"] for one in waiting} == {"door"}
+
+
+@pytest.mark.parametrize("prefix", ["", "/en"])
+def test_two_halls_at_one_address_follow_the_log_and_still_get_pages(site, prefix):
+    site.behind.may_answer.clear()
+    site.behind.held.clear()
+    unlimited = httpx.Limits(max_connections=None)
+    with (
+        httpx.Client(
+            base_url=site.client.base_url, verify=False, timeout=60, limits=unlimited
+        ) as phones,
+        ThreadPoolExecutor(130) as pool,
+    ):
+        polls = [pool.submit(phones.get, f"{prefix}/truc-tiep/slow?wait=20") for _ in range(130)]
+        try:
+            wait_until(
+                lambda: len(site.behind.held) == 130 or any(one.done() for one in polls), "all wait"
+            )
+            assert site.told("GET", "/ban-lam-viec/LCA")["process"] == "web"
+        finally:
+            site.behind.may_answer.set()
+        assert {one.result().status_code for one in polls} == {207}
 
 
 def test_a_process_that_is_away_is_told_of_in_words(site: Site) -> None:

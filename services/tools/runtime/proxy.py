@@ -22,6 +22,7 @@ from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response, StreamingResponse
 
 from services.routing import process_for_path
+from services.tools.runtime.connection_pool import ConnectionStack
 from thidua._language import both
 from thidua.errors import ThiduaError
 from thidua.service.embedded_redis import LOOPBACK
@@ -184,8 +185,7 @@ def serve_proxy(
         if error.errno == errno.EADDRINUSE:
             raise PortTakenError(port) from None
         raise AddressUnavailableError(host) from None
-    limits = httpx.Limits(max_connections=None)
-    client = httpx.AsyncClient(limits=limits, timeout=None, trust_env=False)  # noqa: S113 - each process enforces its own timeouts
+    client = httpx.AsyncClient(transport=ConnectionStack(), timeout=None, trust_env=False)  # noqa: S113 - each process enforces its own timeouts
     app = create_proxy_app(address, client, is_tls=tls is not None, subject_header=subject_header)
     config = uvicorn.Config(
         wrap(app) if wrap else app,

@@ -81,7 +81,6 @@ class Elements:
 
     br = LINE_BREAK
     code = staticmethod(partial(element, "code"))
-    code = staticmethod(partial(element, "code"))
     p = staticmethod(partial(element, "p"))
     small = staticmethod(partial(element, "small"))
     span = staticmethod(partial(element, "span"))

@@ -123,6 +123,9 @@ class TooManyWaitingError(RetryError):
         super().__init__("this process takes no further waiting page")
 
 
+_LOG_EVENTS: Final[dict[type[Exception], str]] = {TooManyWaitingError: "waiting_page_turned_away"}
+
+
 def require_found(value: Any, given: object) -> Any:
     """
     Return *value*, or raise :class:`NotFoundError` if it is ``None``.
@@ -203,11 +206,7 @@ def add_error_handlers(
         return not_found_response(request, request.url.path, status=error.status_code)
 
     async def handle_service_unavailable(request: Request, error: Exception) -> Response:
-        log.warning("read_models_away", error=type(error).__name__)
-        return await ask_to_retry(request, error)
-
-    @app.exception_handler(TooManyWaitingError)
-    async def ask_to_retry(request: Request, _error: Exception) -> Response:
+        log.warning(_LOG_EVENTS.get(type(error), "read_models_away"), error=type(error).__name__)
         document = problem(Code.BUSY, {"seconds": RETRY_SECONDS}) | _UNAVAILABLE_MESSAGES
         return render_error_response(request, document, {"retry-after": str(RETRY_SECONDS)})
 
@@ -216,6 +215,7 @@ def add_error_handlers(
         StillRebuildingError,
         TakedownsPendingError,
         LogLoadingError,
+        TooManyWaitingError,
         SQLAlchemyError,
         ArchiveFaultError,
         ArchiveUnreadableError,
