@@ -168,6 +168,17 @@ class EventSource:
             end = taken[-1].position
         return Batch(taken, _cursor_at_position(files, end), end < head.position)
 
+    def event_at(self, position: int) -> OutgoingEvent | None:
+        """Return the event that the feed gives for a position, or ``None`` if it is refused or not deliverable yet."""
+        files = self.archive.tile_folder()
+        with read_snapshot(self.engine) as read:
+            head = _read_feed_head(read, files.size)
+            if not 1 <= position <= head.position:
+                return None
+            self.takedowns.require_none(head.position)
+            events = self._convert_entries_to_events(files, position - 1, position, read, head)
+            return next(events, None)
+
     def _convert_entries_to_events(
         self, files: TileFolder, start: int, end: int, read: ReadSnapshot, head: Head
     ) -> Iterator[OutgoingEvent]:

@@ -136,6 +136,10 @@ class ReadModelProvider:
         finally:
             self._release_database(cached)
 
+    def can_rebuild(self, position: int) -> bool:
+        """Return whether a request may give this position as ``as_of``."""
+        return 1 <= position <= min(self._archive.position, self._most_entries)
+
     def dispose(self) -> None:
         """Release all cached databases."""
         with self._cache_lock:

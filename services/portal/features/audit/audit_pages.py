@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
-from fastapi import APIRouter, Path, Query
+from fastapi import APIRouter, Path, Query, Request
 from fastapi.responses import HTMLResponse
 
 from services.archive.check_results import read_checks, status_indicators
@@ -18,6 +18,7 @@ from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.core.sealed_entries import read_archived_entry_with_proof
+from services.portal.features.audit.entry_way import trace_entry
 from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
@@ -31,12 +32,22 @@ from services.reporting.projections.log.timeline import (
     timeline_entries_at_positions,
 )
 from services.reporting.projections.takedowns import read_entry_takedowns
+from thidua.contracts import service_of
 
 if TYPE_CHECKING:
+    from services.archive.event_source import EventSource
     from services.portal.core.routing import Site
 
 LONG_LOG: Final = 1_000
 """The log size above which fingerprints are computed only on request; they take about 60 ms per 1,000 entries."""
+
+
+def _format_cloud_event(feed: EventSource, position: int) -> str | None:
+    """Return the feed's event at a position as indented JSON. The feed knows only the present, also under ``as_of``."""
+    event = feed.event_at(position)
+    if event is None:
+        return None
+    return json.dumps(json.loads(event.json), ensure_ascii=False, indent=2)
 
 
 def audit_pages(site: Site, language: str) -> APIRouter:
@@ -44,7 +55,9 @@ def audit_pages(site: Site, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien/{position}")
-    def entry_page(position: given.Position) -> HTMLResponse:
+    def entry_page(request: Request, position: given.Position) -> HTMLResponse:
+        # Before the page's snapshot, so that a request never holds two database connections.
+        cloud_event = _format_cloud_event(request.app.state.long_polls.source, position)
         with site.read_models.open_snapshot() as read:
             record = require_found(find_timeline_entry(read, position=position), position)
             proven = read_archived_entry_with_proof(site.archive, position)
@@ -68,6 +81,9 @@ def audit_pages(site: Site, language: str) -> APIRouter:
                 "refusal": find_refused_event(read, position),
                 "proven": proven,
                 "said": fields,
+                "way": trace_entry(site, read, record),
+                "service_of": service_of,
+                "cloud_event": cloud_event,
                 # The signed bytes would show what is withheld, or a refused event's text.
                 "shows_bytes": event == signed,
                 **read_entry_takedowns(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 import pytest
@@ -44,10 +45,9 @@ async def test_an_entry_is_told_member_by_member_in_the_words_of_its_form(
     assert english in (await client.get(f"/en/su-kien/{at}")).text
 
 
-async def test_what_only_programs_read_stands_in_the_exact_bytes_alone(
+async def test_what_only_programs_read_stands_in_the_folds_alone(
     client: httpx.AsyncClient,
 ) -> None:
     text = (await client.get(f"/su-kien/{position_of('key-registered')}")).text
-    before_proof = text.partition("Bằng chứng")[0]
-    assert "spki" not in before_proof
+    assert "spki" not in re.sub(r"<details.*?</details>", "", text, flags=re.DOTALL)
     assert "spki" in text
