@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.tools.scenarios.sandbox import read_entries
+from services.tools.scenarios.log_reading import read_entries
 from tests.publishers.line import Line, bad_line
 from tests.publishers.running import running_log
 from tests.publishers.sender import AUTHORITY, code

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import read_entries
+from services.tools.scenarios.log_reading import read_entries
 from tests.publishers.running import running_log
 from tests.support.paths import PUBLISHING_PAGE, SEED
 from thidua.client.door_client import DoorClient, Publisher

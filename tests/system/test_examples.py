@@ -36,6 +36,7 @@ STEPS = ("thidua event ", "sed ", "thidua key rotate ")
 @dataclass
 class Demo:
     printed: str
+    output: Path
 
     def after(self, label):
         return re.search(rf"{label}:\s+(.+)", self.printed, re.IGNORECASE)[1]
@@ -67,7 +68,7 @@ def running_demo(folder, *options):
                 output.read_text,
             )
             assert process.poll() is None, output.read_text()
-            yield Demo(output.read_text())
+            yield Demo(output.read_text(), output)
         finally:
             process.terminate()
 
@@ -95,6 +96,34 @@ def test_the_demos_grant_does_not_move_the_clock(demo):
         times = {event.position: event.recordedtime for event in feed.follow("0", wait=False)}
     earlier = [time for position, time in times.items() if position < grant["position"]]
     assert times[grant["position"]] == max(earlier)
+
+
+def test_the_demo_gives_the_events_page_before_it_tells_the_year_in_a_few_lines(demo):
+    progress = re.findall(r"^\[ *\d+ s\] (.+)", demo.printed.partition("Ranking:")[0], re.MULTILINE)
+    year = [line for line in progress if re.match(r"\d{4}-", line)]
+    address = f"watch the year's events at {demo.after('for programs')}/en/su-kien"
+    assert progress.index(address) < progress.index(year[0])
+    assert "ballots derived 1 × chair elected" in "".join(year)
+    assert len([line for line in progress if "machine is slow" not in line]) <= 25
+
+
+def test_the_demo_prints_each_new_entry_as_it_arrives(tmp_path):
+    with running_demo(tmp_path, "--until", "2020-03-10") as demo:
+        command = demo.after("try one event")
+        report = Path(shlex.split(command)[1], "report.json")
+        event = json.loads(report.read_text(encoding="utf-8"))
+        run(command)
+        unopened = event | {"id": "report-2", "subject": "BVHTTDL/BGPB/2019"}
+        report.write_text(json.dumps(unopened), encoding="utf-8")
+        run(command, fails=True)
+        wait_until(lambda: "/2019)" in demo.output.read_text(), demo.output.read_text)
+        last = httpx.get(f"{demo.after('for programs')}/v1/status", trust_env=False).json()
+    entries = re.findall(r"\] entry (\d+): (.+)", demo.output.read_text())
+    assert [int(position) - last["position"] for position, _ in entries] == [-2, -1, 0]
+    assert entries[1][1] == "units recorded report submitted (/units/LCA, BVHTTDL/BGPB/2020)"
+    assert entries[2][1].startswith(
+        "units refused report submitted (/units/LCA, BVHTTDL/BGPB/2019): "
+    )
 
 
 def test_the_demo_offers_the_keys_of_its_offices_and_of_no_service(demo):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import shutil
 import signal
@@ -11,7 +12,7 @@ import threading
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import Annotated, Any, Final
+from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
@@ -22,6 +23,10 @@ from thidua.cli._help import command_help
 from thidua.cli._terminal import preferred_language
 from thidua.errors import ThiduaError
 from thidua.service.garbage_collection import collect_seldom
+
+if TYPE_CHECKING:
+    from services.tools.scenarios.narration import Narrator
+    from services.tools.scenarios.sandbox import Sandbox
 
 SEED: Final = Path(__file__).with_name("border-2020.jsonl")
 
@@ -142,7 +147,9 @@ def _run(
     from services.tools.runtime.forking import FORK_SERVER  # noqa: PLC0415 - see above
     from services.tools.scenarios.demo_keys import with_demo_keys  # noqa: PLC0415 - see above
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
+    from services.tools.scenarios.log_reading import follow_entries  # noqa: PLC0415 - see above
     from services.tools.scenarios.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
+    from services.tools.scenarios.narration import Narrator  # noqa: PLC0415 - see above
     from services.tools.scenarios.practice import create_publisher, create_subscriber  # noqa: PLC0415 - see above
     from services.tools.scenarios.rehearsal import with_judge_version  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
@@ -164,11 +171,13 @@ def _run(
     binary = ensure_server(progress.say)
     server = PrivateRedis(folder / "valkey", binary, users=folder / "redis_users.acl")
     offices = [scenario.setup.authority.code, *scenario.setup.publishers]
-    wrap = partial(with_demo_keys, folder / "keys", offices)
+    played = threading.Event()
+    wrap = partial(with_demo_keys, folder / "keys", offices, played.is_set)
     with sandbox(
         year, folder, port=port, say=progress.say, settings=ENVIRONMENT, server=server, wrap=wrap
     ) as box:
-        box.system.watch(lambda: box.play(progress.report_lines_played))
+        narrator = Narrator(year, box.entries, progress)
+        _play(box, narrator, progress)
         progress.say(
             both("Kiểm tra lại sổ và số liệu", "checking the log and the figures once more")
         )
@@ -181,6 +190,7 @@ def _run(
             progress.say(both("Soạn các thư báo trong năm", "writing the year's mails"))
             start_preview(box)
             publisher_url = box.system.watch(lambda: create_publisher(box, folder, server))
+            played.set()
             next_steps = describe_next_steps(
                 box,
                 folder,
@@ -189,7 +199,7 @@ def _run(
                 subscriber_url=subscriber_url,
                 publisher_url=publisher_url,
             )
-        # No progress message follows, so that the outcome and the next steps share the last screen.
+        # Only new entries are printed from here on, so that the outcome and the next steps share the last screen.
         if not as_json and until is None:
             typer.echo(f"\n{describe_outcome(outcome, year, language)}")
         if remaining:
@@ -197,5 +207,15 @@ def _run(
         if next_steps:
             typer.echo(next_steps, err=True)
             with suppress(KeyboardInterrupt):
-                box.system.watch(threading.Event().wait)
+                following = follow_entries(box.system.redis_url, narrator.position, narrator.tell)
+                box.system.watch(partial(asyncio.run, following))
     return outcome
+
+
+def _play(box: Sandbox, narrator: Narrator, progress: Progress) -> None:
+    if box.site:
+        label = both("Xem các sự kiện của năm tại", "watch the year's events at")
+        address = box.site + progress.language.choose("/su-kien", "/en/su-kien")
+        progress.say(concat(label, " ", address))
+    box.system.watch(lambda: box.play(narrator.line_played))
+    box.system.watch(narrator.tell_new_entries)

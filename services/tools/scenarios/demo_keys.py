@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING, Final
 
 from starlette.responses import Response
 
+from services.tools.scenarios.waiting_page import with_waiting_page
 from thidua.browser import MEDIA_TYPE
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
     from pathlib import Path
 
     from starlette.types import ASGIApp, Receive, Scope, Send
@@ -24,15 +25,22 @@ if TYPE_CHECKING:
 _SCRIPT_PATH: Final = re.compile(r"/ban-lam-viec/tep/(\d+/)?demo_keys\.js")
 
 
-def with_demo_keys(folder: Path, offices: Sequence[str], site: ASGIApp) -> ASGIApp:
-    """Return *site*, extended to offer those of the offices whose key file is in *folder*."""
+def with_demo_keys(
+    folder: Path, offices: Sequence[str], is_played: Callable[[], bool], site: ASGIApp
+) -> ASGIApp:
+    """
+    Return *site*, extended to offer those of the offices whose key file is in *folder*.
+
+    Signing in waits until the year is played, because a visitor's event would break the player's chain of that key.
+    """
+    site = with_waiting_page(is_played, site)
 
     def script() -> str:
         paths = {office: folder / f"{office}.pem" for office in offices}
         keys = [
             {"office": office, "pem": path.read_text(encoding="ascii")}
             for office, path in paths.items()
-            if path.exists()
+            if path.exists() and is_played()
         ]
         return f"export const DEMO_KEYS = {json.dumps(keys)};\n"
 

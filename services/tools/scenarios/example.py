@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import sys
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -18,10 +19,11 @@ from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.operations.root_key import publisher_with_root_key
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.log_reading import read_entries
+from services.tools.scenarios.narration import Narrator
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.progress import Progress
 from services.tools.scenarios.results import describe_outcome, names_in
-from services.tools.scenarios.sandbox import read_entries
 from services.tools.setup.commands import PagesUnavailableError, publish_registry_event
 from services.tools.setup.link import InvitationLink
 from thidua._language import both, in_language
@@ -38,6 +40,7 @@ if TYPE_CHECKING:
     from services.tools.scenarios.format import Scenario
     from thidua._language import Language
     from thidua.client.door_client import Publisher
+    from thidua.log import Entry
 
 HOME: Final = Path("/secrets/founding")
 PLAYED_MARKER: Final = Path("/backups/example-played")
@@ -70,10 +73,12 @@ def main(site: str) -> None:
         if root.origin != scenario.setup.origin:
             raise ExampleNotPlayableError(root.origin)
         progress = Progress(sys.stderr, language=language)
-        player = ScenarioPlayer(scenario, door, root.key, root.kid, progress.report_lines_played)
+        narrator = Narrator(scenario, partial(_read_log, scenario), progress)
+        player = ScenarioPlayer(scenario, door, root.key, root.kid, narrator.line_played)
         if not PLAYED_MARKER.exists():
             _play(player, root)
             PLAYED_MARKER.touch()
+            narrator.tell_new_entries()
         links = list(_invite_offices(door, root, scenario, site, language))
         player.wait_until_caught_up()
         outcome = _fetch_outcome(scenario)
@@ -124,6 +129,11 @@ def _invite_offices(
         yield f"  {name:<20} {link.url(language.choose(site, f'{site}/en'))}"
 
 
+def _read_log(scenario: Scenario, after: int = 0) -> list[Entry]:
+    redis_url = Settings(origin=scenario.setup.origin).redis_url.get_secret_value()
+    return asyncio.run(read_entries(redis_url, after))
+
+
 def _fetch_outcome(scenario: Scenario) -> dict[str, Any]:
     """Return the year's results, and whether read models that are rebuilt from the log equal those being served."""
     try:
@@ -133,8 +143,7 @@ def _fetch_outcome(scenario: Scenario) -> dict[str, Any]:
             served = pages.get("/v1/fingerprints").raise_for_status().json()
     except httpx.HTTPError:
         raise PagesUnavailableError(PAGES_URL) from None
-    redis_url = Settings(origin=scenario.setup.origin).redis_url.get_secret_value()
-    entries = asyncio.run(read_entries(redis_url))
+    entries = _read_log(scenario)
     rebuilt = fingerprints_of_log(entries[: served["position"]])
     return {**outcome, "fingerprints_equal": rebuilt == served["fingerprints"]}
 

@@ -18,6 +18,7 @@ from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
 from services.tools.runtime.proxy import serve_proxy
+from services.tools.scenarios.log_reading import read_entries
 from services.tools.scenarios.player import ScenarioPlayer, first_arrival_ms
 from services.tools.scenarios.secret_ballots import (
     SimulatedVotingClients,
@@ -30,10 +31,7 @@ from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
-from thidua.log import Entry, Names
-from thidua.log.redis_log import RedisLog
 from thidua.service.embedded_redis import RedisServer
-from thidua.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -43,10 +41,10 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.format import Scenario
     from thidua.deciding.genesis import Founding
+    from thidua.log import Entry
 
 _FINGERPRINT_SECONDS = 60
 JUDGES: Final = (UNITS, BALLOTS, PLEDGES)
-PAGE: Final = 1000
 
 
 class ReportingRequestError(ThiduaError):
@@ -154,9 +152,9 @@ class Sandbox:
         root = self.founding.root.verifying_key.spki
         return Rejudging(JUDGES, origin=self.founding.origin, root_spki=root).run(entries)
 
-    def entries(self) -> list[Entry]:
-        """Return all entries of the log."""
-        return asyncio.run(read_entries(self.system.redis_url))
+    def entries(self, after: int = 0) -> list[Entry]:
+        """Return the log's entries after a position; by default, all of them."""
+        return asyncio.run(read_entries(self.system.redis_url, after))
 
 
 @contextmanager
@@ -221,15 +219,3 @@ def plan_sandbox_log(scenario: Scenario, folder: Path) -> Founding:
     keys = folder / "keys"
     copy(keys / "root.pem", keys / f"{setup.authority.code}.pem")
     return replace(founding, judges=setup.judge_version or founding.judges)
-
-
-async def read_entries(redis_url: str) -> list[Entry]:
-    client = new_client(redis_url)
-    try:
-        log = RedisLog(client, Names())
-        entries: list[Entry] = []
-        while page := await log.read(len(entries), PAGE):
-            entries += page
-        return entries
-    finally:
-        await client.aclose()

@@ -99,7 +99,7 @@ def test_the_demo_names_a_crashed_process_and_keeps_its_traceback(tmp_path):
         stderr=subprocess.PIPE,
         text=True,
     ) as demo:
-        next(line for line in demo.stderr if "playing line" in line)
+        next(line for line in demo.stderr if "units recorded" in line)
         children = psutil.Process(demo.pid).children(recursive=True)
         [ballots] = [child for child in children if child.name() == "thidua-ballots"]
         ballots.rlimit(psutil.RLIMIT_CORE, (0, 0))

@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
-from io import StringIO
-from itertools import count
 from typing import TYPE_CHECKING
 
 import pytest
@@ -18,7 +16,6 @@ from services.tools.scenarios.format import (
     read_scenario,
     split_scenario_at_day_or_line,
 )
-from services.tools.scenarios.progress import Progress
 from tests.support.paths import SEED
 from thidua.service.embedded_redis import NotStartedError, RedisServer
 
@@ -27,23 +24,6 @@ if TYPE_CHECKING:
 
 YEAR = read_scenario(SEED)
 HEAVY = ("fastapi", "faststream", "pydantic_settings", "redis", "sqlalchemy", "thidua.contracts")
-
-
-class Terminal(StringIO):
-    def isatty(self) -> bool:
-        return True
-
-
-def test_a_file_is_told_now_and_then_how_far_the_year_is_and_a_terminal_always() -> None:
-    for to, lines in ((StringIO(), [3, 6, 8]), (Terminal(), range(1, 9))):
-        seconds = count()
-        progress = Progress(to, lambda seconds=seconds: float(next(seconds)))
-        for done in range(1, 9):
-            progress.report_lines_played(done, 8)
-        progress.print_message("xong / done")
-        told = to.getvalue()
-        assert [n for n in range(1, 9) if f"{n}/8" in told] == list(lines)
-        assert told.endswith("s] xong / done\n")
 
 
 def test_the_first_word_comes_before_what_takes_seconds_to_import() -> None:

@@ -16,8 +16,11 @@ from thidua.testing.waiting import PATIENCE
 
 
 class DemoDesk(OpenDesk):
+    is_played = True
+
     async def app(self, scope, receive, send):
-        await with_demo_keys(self.keys, [AUTHORITY, "LCA"], super().app)(scope, receive, send)
+        site = with_demo_keys(self.keys, [AUTHORITY, "LCA"], lambda: self.is_played, super().app)
+        await site(scope, receive, send)
 
 
 @pytest.mark.page
@@ -28,6 +31,25 @@ def test_a_visitor_chooses_an_office_and_signs(tmp_path, page):
             page.get_by_role("button", name=f"Làm việc với tư cách {name}").click()
             expect(page.locator("#key.open")).to_contain_text(name)
             sign_at_desk(page, desk.url(""), office)
+
+
+@pytest.mark.page
+def test_signing_in_waits_until_the_year_is_played(tmp_path, page, allow_errors):
+    with DemoDesk(tmp_path, lambda line: "participation-registered" in line.type) as desk:
+        desk.is_played = False
+        with httpx.Client(base_url=desk.url(""), timeout=PATIENCE, trust_env=False) as client:
+            keys = client.get("/ban-lam-viec/tep/demo_keys.js")
+            assert keys.text.endswith("DEMO_KEYS = [];\n")
+            assert keys.headers["cache-control"] == "no-store"
+            for path in ("/", "/en/su-kien", "/su-kien/1", "/ban-lam-viec/tep/keys.js"):
+                assert client.get(path).status_code == 200, path
+            for path in ("/ban-lam-viec", "/dang-nhap"):
+                assert "Chạy xong mới đăng nhập được" in client.get(path).text, path
+        page.goto(desk.url("/en/ban-lam-viec/LCA"))
+        expect(page.get_by_role("heading")).to_have_text("The example year is being played")
+        expect(page.get_by_role("link")).to_have_attribute("href", "/en/su-kien")
+        desk.is_played = True
+        expect(page.get_by_role("button", name="Work as")).to_be_visible()
 
 
 @pytest.mark.system
