@@ -41,6 +41,7 @@ export default [
           ["error", { aggressive: false }],
         ]),
       ),
+      "no-restricted-globals": ["error", { name: "fetch", message: "Use fetchInTime, which has a deadline." }],
       "no-restricted-properties": [
         "error",
         ...NEWER_METHODS.map((property) => ({ property, message })),

@@ -2,6 +2,7 @@
 
 const RETRY_MS = 1000;
 const TIMEOUT_MS = 10_000;
+const FOUNDING_TIMEOUT_MS = 120_000;
 const form = document.getElementById("setup");
 
 function showError(id) {
@@ -14,18 +15,22 @@ async function reference() {
   return Array.from(digest.slice(0, 8), (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-async function isAvailable(address) {
+/** This page is served alone, before the site's scripts are. */
+function fetchInTime(address, options, ms) {
   const request = new AbortController();
-  setTimeout(() => request.abort(), TIMEOUT_MS);
-  return fetch(address, { cache: "no-store", signal: request.signal }).then(({ ok }) => ok, () => false);
+  setTimeout(() => request.abort(), ms);
+  // eslint-disable-next-line no-restricted-globals
+  return fetch(address, { ...options, cache: "no-store", signal: request.signal });
 }
 
+const isAvailable = (address) => fetchInTime(address, {}, TIMEOUT_MS).then(({ ok }) => ok, () => false);
+
 async function submit() {
-  const response = await fetch(form.action, {
+  const response = await fetchInTime(form.action, {
     method: "POST",
     headers: { authorization: `Bearer ${await reference()}` },
     body: JSON.stringify(Object.fromEntries(new FormData(form))),
-  });
+  }, FOUNDING_TIMEOUT_MS);
   const { error, invitation } = await response.json();
   showError(error);
   if (!invitation) return;

@@ -4,6 +4,7 @@
  * A dropped connection, a suspended computer or a second tab neither loses nor duplicates an event.
  */
 
+import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered } from "./faults.js";
 import { hasSession, renewSession } from "./session.js";
 import { signEvent } from "./signing.js";
@@ -11,7 +12,6 @@ import { everything, keep, kept, remove } from "./store.js";
 
 const EMPTY_CHAIN_HASH = "47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU";
 const OUTCOME_TIMEOUT_MS = 60_000;
-const REQUEST_TIMEOUT_MS = 30_000;
 const RESEND_INTERVAL_MS = 20_000;
 const MAX_ATTEMPTS = 5;
 /** The clock difference above which the door's time is used instead of this machine's. */
@@ -299,18 +299,13 @@ async function findEarlierReceipt({ door, earlier }) {
 
 /** Send a request and return its status, its JSON body, and the milliseconds by which the door's clock is ahead. */
 async function requestJson(door, path, away, options = {}) {
-  // iOS 15 lacks AbortSignal.timeout.
-  const timeout = new AbortController();
-  const timer = setTimeout(() => timeout.abort(), REQUEST_TIMEOUT_MS);
   try {
     // Cookies carry the session, and an office's login proxy may need its own.
-    const response = await fetch(`${door}${path}`, { ...options, signal: timeout.signal, credentials: "same-origin", cache: "no-store" });
+    const response = await fetchInTime(`${door}${path}`, { ...options, credentials: "same-origin" });
     const ahead = Date.parse(response.headers.get("date")) - Date.now();
     return [response.status, await response.json(), ahead || 0];
   } catch {
     // The connection failed, or something other than the door responded.
     throw new Unanswered(away);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -1,5 +1,6 @@
 /** The read-only session of a members-only installation: a short-lived token signed by the user's key, kept in a cookie. */
 
+import { fetchInTime } from "./deadline.js";
 import { signDocument } from "./signing.js";
 
 const ACCESS_COOKIE = "thidua_access";
@@ -25,7 +26,7 @@ const latest = () => (hasSession() ? JSON.parse(localStorage.getItem(LATEST)) : 
 export const isSignedOut = () => !hasSession() || (latest() !== null && Date.now() - latest().at > LIFETIME_MS);
 
 async function serverTime() {
-  const response = await fetch(import.meta.url, { cache: "no-store" }).catch(() => null);
+  const response = await fetchInTime(import.meta.url).catch(() => null);
   return Date.parse(response?.headers.get("date")) || Date.now();
 }
 

@@ -1,5 +1,6 @@
 /** Resumable upload of files to the evidence store, and download with hash verification. */
 
+import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered } from "./faults.js";
 import { signDocument } from "./signing.js";
 
@@ -135,7 +136,11 @@ async function requestWithRetries(door, method, path, clock, body, headers) {
     let answer = null;
     const given = await headers(Math.floor((Date.now() + clock.ahead) / 1000) + STATEMENT_LIFETIME_SECONDS);
     try {
-      answer = await fetch(`${door}${path}`, { method, headers: given, body, cache: "no-store", credentials: "same-origin" });
+      const options = { method, headers: given, body, cache: "no-store", credentials: "same-origin" };
+      // A browser does not tell how far it has sent a body, so a slow chunk cannot be told from a silent server.
+      // eslint-disable-next-line no-restricted-globals
+      if (body) answer = await fetch(`${door}${path}`, options);
+      else answer = await fetchInTime(`${door}${path}`, options, STALL_TIMEOUT_MS / 1000);
     } catch {
       // The connection failed; the store keeps the bytes that it has received.
     }

@@ -3,6 +3,7 @@
 import { casting } from "./casting.js";
 import { checking } from "./checking.js";
 import { answered, choice, fields } from "./choosing.js";
+import { fetchInTime } from "./deadline.js";
 import { Encrypting } from "./encrypting.js";
 import { browserWarning } from "./environment.js";
 import { Fault, Unanswered } from "./faults.js";
@@ -28,7 +29,7 @@ async function fetchJson(address) {
   let answer;
   let document;
   try {
-    answer = await fetch(address, { cache: "no-store" });
+    answer = await fetchInTime(address);
     document = await answer.json();
   } catch {
     // The connection failed, or something other than the service responded.

@@ -21,7 +21,8 @@ function awaitOpening({ unit, name }, { code, credential }, fetchSetup) {
     // She may be copying the code.
     if (at("made").open) return;
     const now = await fetchSetup().catch(() => null);
-    if (now === null) return;
+    if (now === null) return say("Mất kết nối: hòm phiếu có thể đã mở. Trang tự thử lại.", "No connection: the ballot may have opened. This page tries again.");
+    say();
     const isListed = now.roll.get(unit).credential === credential;
     if (now.state !== "registering" || (wasListed && !isListed)) location.reload();
     wasListed = isListed;

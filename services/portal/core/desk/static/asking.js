@@ -1,10 +1,13 @@
 /** Requests that a page makes in the background, and what their failures mean. */
 
+import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered } from "./faults.js";
 import { sentences } from "./problems.js";
 import { signInAgain } from "./signed_in.js";
 
 const AGAIN_MS = 2000;
+/** Planning the largest table takes many seconds on a busy server. */
+const PATIENCE_SECONDS = 60;
 /** The statuses of a server that is busy, or of a proxy that cannot reach it. */
 const BUSY_STATUSES = [408, 429, 502, 503, 504];
 const AWAY = { code: "DOOR_AWAY", title_vi: "Mất kết nối với máy chủ", title_en: "No connection to the server" };
@@ -28,11 +31,11 @@ export class SignedOut extends Refused {}
  *
  * Throws Unanswered if trying again can help, SignedOut after asking the page for the key, and otherwise Refused.
  */
-export async function ask(address, read, options = {}) {
+export async function ask(address, read, options = {}, seconds = PATIENCE_SECONDS) {
   const away = () => {
     throw new Unanswered(AWAY);
   };
-  const send = () => fetch(address, { ...options, headers: { accept: "application/problem+json, */*" }, cache: "no-store" }).catch(away);
+  const send = () => fetchInTime(address, { ...options, headers: { accept: "application/problem+json, */*" } }, seconds).catch(away);
   let response = await send();
   if (response.status === 401 && (await signInAgain())) response = await send();
   if (response.ok) return read(response).catch(away);

@@ -5,6 +5,7 @@
  */
 
 import { keepLatestCheckpoint, seenCheckpoint } from "./checkpoint.js";
+import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered } from "./faults.js";
 import { keepReceipts, keepRecorded, requeueLostEvents, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
@@ -14,7 +15,7 @@ const EMPTY_CHAIN = { seq: 0, hash: "47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU
 /** The door's default limit on events per request; the sender halves it if the door's is lower. */
 const MAX_EVENTS = 100;
 const MAX_REQUEST_BYTES = 500_000;
-const REQUEST_TIMEOUT_MS = 45_000;
+const REQUEST_SECONDS = 45;
 const RETRY_FOR_MS = 60_000;
 /** The time that other services get to react to the events sent so far. */
 const REACTION_MS = 15_000;
@@ -41,17 +42,13 @@ async function request(path, options = {}, isFinal = (body) => !isUndecided(body
   const until = Date.now() + RETRY_FOR_MS;
   while (Date.now() < until) {
     let seconds = 1;
-    const controller = new AbortController();
-    const timer = setTimeout(() => controller.abort(), REQUEST_TIMEOUT_MS);
     try {
-      const response = await fetch(path, { ...options, signal: controller.signal, credentials: "same-origin", cache: "no-store" });
+      const response = await fetchInTime(path, { ...options, credentials: "same-origin" }, REQUEST_SECONDS);
       const body = await response.json();
       if (await isFinal(body)) return { body, skew: Date.parse(response.headers.get("date")) - Date.now() || 0 };
       seconds = Number(response.headers.get("retry-after")) || 1;
     } catch {
       // The connection dropped. Sending the same tokens again is safe.
-    } finally {
-      clearTimeout(timer);
     }
     await pause(seconds * 1000);
   }
@@ -114,7 +111,7 @@ export class BatchSender {
     const until = Date.now() + PAGES_WAIT_MS;
     try {
       while (Date.now() < until) {
-        const response = await fetch("/v1/timeline?most=1", { cache: "no-store" });
+        const response = await fetchInTime("/v1/timeline?most=1", {}, PAGES_WAIT_MS / 1000);
         if (!response.ok || (await response.json()).position >= Math.max(0, ...this.positions)) return;
         await pause(100);
       }

@@ -1,6 +1,8 @@
 /** The checkpoint that this browser names in its events, so that the history before them cannot be changed unnoticed. */
 
-const TIMEOUT_MS = 2000;
+import { fetchInTime } from "./deadline.js";
+
+const TIMEOUT_SECONDS = 2;
 /** The checkpoint fetched last for each log, until it is stored. */
 const fetched = new Map();
 
@@ -23,10 +25,8 @@ function parse(note, origin) {
  */
 export async function seenCheckpoint(origin) {
   fetched.delete(origin);
-  const timeout = new AbortController();
-  const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
   try {
-    const response = await fetch("/archive/checkpoint", { signal: timeout.signal, cache: "no-store" });
+    const response = await fetchInTime("/archive/checkpoint", {}, TIMEOUT_SECONDS);
     const latest = parse(await response.text(), origin);
     if (latest === null) return undefined;
     fetched.set(origin, latest);
@@ -36,8 +36,6 @@ export async function seenCheckpoint(origin) {
     return { size, root };
   } catch {
     return undefined;
-  } finally {
-    clearTimeout(timer);
   }
 }
 

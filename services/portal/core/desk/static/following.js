@@ -8,8 +8,23 @@ const SLACK_SECONDS = 5;
 const RETRY_MS = 2000;
 const NOT_MODIFIED = 304;
 const SIGNED_OUT = 401;
+const LOST = {
+  vi: "Mất kết nối: số liệu dưới đây có thể đã cũ. Trang tự thử lại.",
+  en: "No connection: this page may be out of date. It will retry automatically.",
+};
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** Show or remove the notice that a poll has failed, at the top of the page. */
+export function sayIfLost(isLost) {
+  const shown = document.getElementById("lost");
+  if (!isLost) shown?.remove();
+  if (!isLost || shown) return;
+  const textContent = LOST[document.documentElement.lang];
+  const notice = Object.assign(document.createElement("p"), { id: "lost", className: "wrong", textContent });
+  notice.setAttribute("role", "alert");
+  document.querySelector("main").prepend(notice);
+}
 
 /** Resolve once the tab is visible. */
 export async function whenVisible() {

@@ -1,5 +1,6 @@
 /** Form behaviour: autosave, restoring a draft, the running total of a score table, and a check for personal data. */
 
+import { fetchInTime } from "./deadline.js";
 import { draftOf, idOf, keepDraft, moveDraft, postDraft, withoutControlFields } from "./drafts.js";
 import { attendFiles, hasUnsent, showFiles, waitForUploads } from "./files.js";
 import { attendHanding } from "./handing.js";
@@ -134,7 +135,7 @@ const uploadWaitingFiles = attendFiles(form, save);
 attendHanding(currentFields);
 tellKey((key) => key !== null && uploadWaitingFiles());
 
-const pingServer = () => fetch(import.meta.url, { cache: "no-store" }).then(({ ok }) => ok, () => false);
+const pingServer = () => fetchInTime(import.meta.url).then(({ ok }) => ok, () => false);
 /** Submit the form again as `submitter` did. iOS 15 lacks `requestSubmit`, and browsers ignore a click during the submit event. */
 const resubmit = (submitter) => setTimeout(() => (submitter ?? form.querySelector("[type=submit]")).click());
 /** Submit only when the server is reachable, so that the input stays on screen otherwise. */

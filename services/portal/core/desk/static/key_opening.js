@@ -3,6 +3,7 @@
 import { storedCode } from "./code_copies.js";
 import { findKeys, registrationsOf, signInWithCode, typingError, whyUseless } from "./code_keys.js";
 import { offerDemoKeys } from "./demo_sign_in.js";
+import { sayIfLost } from "./following.js";
 import { checkCode } from "./key_line.js";
 import { holderLabel } from "./key_names.js";
 import { isActive, isAlive, keyState, officeOf, openKeyFile, openStoredKey, SHORTEST, watchKey } from "./keys.js";
@@ -97,7 +98,8 @@ export function attendOpening({ say, opened }) {
     const wrong = useless((await registrationsOf(copy?.spki, say)).find((key) => key.kid === kid));
     if (wrong) return wrong;
     await openStoredKey(root, { kid, passphrase });
-    return refreshSignIn();
+    await refreshSignIn();
+    return "";
   });
 
   attend("file", async () => {
@@ -128,7 +130,9 @@ export function attendOpening({ say, opened }) {
     offerCopies(kept);
     showUnconfirmed(held);
   });
-  setInterval(() => at("unconfirmed").hasChildNodes() && refreshSignIn(), CONFIRMATION_POLL_MS);
+  setInterval(async () => {
+    if (at("unconfirmed").hasChildNodes()) sayIfLost(!(await refreshSignIn()));
+  }, CONFIRMATION_POLL_MS);
   return refreshSignIn();
 }
 

@@ -1,5 +1,6 @@
 /** Keeps the user of a members-only installation signed in while a key is unlocked. */
 
+import { fetchInTime } from "./deadline.js";
 import { closeKey, isActive, keyState, openStoredKey, refreshKeys } from "./keys.js";
 import { endSession, isSignedOut, renewSession, setCookie } from "./session.js";
 
@@ -12,12 +13,12 @@ export async function lookUpKey(spki, get) {
   return [...keys.map((key) => (key.unit_ended && key.status === "active" ? { ...key, status: "ended" } : key)), ...requests];
 }
 
-/** Learn which of this browser's keys were confirmed, replaced or revoked. Without an answer, they stay as they are. */
+/** Learn which of this browser's keys were confirmed, replaced or revoked. Without an answer, they stay as they are, and this returns false. */
 export async function refreshSignIn() {
-  const get = async (address) => (await fetch(address, { cache: "no-store" })).json();
+  const get = async (address) => (await fetchInTime(address)).json();
   const answers = {};
   // The next page asks again, and the door refuses an ended key in any case.
-  await refreshKeys(root, (spki) => (answers[spki] ??= lookUpKey(spki, get))).catch(() => {});
+  return refreshKeys(root, (spki) => (answers[spki] ??= lookUpKey(spki, get))).then(() => true, () => false);
 }
 
 /** Return whether the server would ask for a sign-in. */

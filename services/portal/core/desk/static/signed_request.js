@@ -1,5 +1,6 @@
 /** HTTP requests that are authorised by a statement signed with the user's key. */
 
+import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered } from "./faults.js";
 import { signDocument } from "./signing.js";
 import { hashOf } from "./uploading.js";
@@ -17,7 +18,7 @@ export async function signedRequest({ origin, signer, unanswered }, method, path
     const exp = Math.floor((Date.now() + ahead) / 1000) + VALID_SECONDS;
     const { token } = await signDocument(signer, "thidua-request+jws", { aud: origin, request: `${method} ${path}`, hash, exp });
     const headers = { "thidua-authorization": `Thidua ${token}`, "content-type": "application/json" };
-    const response = await fetch(path, { method, headers, body: body || undefined, cache: "no-store", credentials: "same-origin" }).catch(() => null);
+    const response = await fetchInTime(path, { method, headers, body: body || undefined, credentials: "same-origin" }).catch(() => null);
     if (response === null && pauses.length > 0) {
       await new Promise((resolve) => setTimeout(resolve, pauses.shift()));
       continue;

@@ -1,6 +1,7 @@
 /** Stored files on desk pages: download with the unlocked key, alone or in a ZIP, and the signers of their digital signatures. */
 
 import { withFiles } from "./archive.js";
+import { fetchInTime } from "./deadline.js";
 import { askKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { linkRefusal, momentOf, sentences } from "./problems.js";
@@ -9,6 +10,8 @@ import { fetchFile, fetchSignatures } from "./uploading.js";
 const { origin, root } = document.querySelector("meta[name=thidua-log]").dataset;
 const log = { door: "", origin };
 const t = (vietnamese, english) => (document.documentElement.lang === "en" ? english : vietnamese);
+/** The server makes every paper of a ZIP before it answers. */
+const ARCHIVE_SECONDS = 160;
 const OBJECT_URL_LIFETIME_MS = 60_000;
 
 const ARCHIVE_UNAVAILABLE = {
@@ -37,7 +40,7 @@ async function downloadFile({ sha256, file: name }, signer) {
 
 /** Download the server's public ZIP and add the restricted files; a part has a full `name`, or a `stem` without extension. */
 async function downloadArchive({ archive, parts, most }, signer, report) {
-  const response = await fetch(archive, { cache: "no-store" }).catch(() => null);
+  const response = await fetchInTime(archive, {}, ARCHIVE_SECONDS).catch(() => null);
   const publicPart = response?.ok ? await response.arrayBuffer().catch(() => null) : null;
   if (publicPart === null) throw problemError(ARCHIVE_UNAVAILABLE);
   const wanted = JSON.parse(parts);

@@ -3,6 +3,7 @@
 import "./attending.js";
 import { BatchSender } from "./batch_sending.js";
 import "./countdown.js";
+import { fetchInTime } from "./deadline.js";
 import { askKey, tellKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { refresh, whilePaused } from "./live.js";
@@ -37,7 +38,7 @@ function updateButton() {
 
 async function plan(body) {
   try {
-    const response = await fetch(location.href, { method: "POST", body });
+    const response = await fetchInTime(location.href, { method: "POST", body });
     if (response.ok) return await response.json();
   } catch {
     // Reported like any other missing answer.

@@ -1,5 +1,7 @@
 /** Live updates: the page is refetched every three seconds. What the user has entered or expanded stays. */
 
+import { fetchInTime } from "./deadline.js";
+
 const EVERY_MS = 3000;
 const place = document.getElementById("live");
 const lost = document.getElementById("lost");
@@ -46,7 +48,7 @@ function take(html) {
 export async function refresh() {
   try {
     const headers = tag === null ? {} : { "if-none-match": tag };
-    const answer = await fetch(location.href, { headers, cache: "no-store" });
+    const answer = await fetchInTime(location.href, { headers });
     // The session has ended, and the sign-in page takes this one's place.
     if (answer.status === 401) location.reload();
     lost.hidden = answer.ok || answer.status === 304;

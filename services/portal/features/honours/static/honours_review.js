@@ -4,6 +4,8 @@ import { ask } from "./asking.js";
 import { steps } from "./batch_review.js";
 import { sentences } from "./problems.js";
 
+/** The request carries the whole workbook, which the server parses again. */
+const WORKBOOK_SECONDS = 600;
 const [button, note, back] = ["chot", "chot-xong", "back"].map((id) => document.getElementById(id));
 const proceed = steps.before;
 let isSaved = document.getElementById("unchanged") !== null;
@@ -12,7 +14,7 @@ let isGoingBack = false;
 button.addEventListener("click", async () => {
   const body = new URLSearchParams([...new FormData(back), ["viec", "chot"]]);
   const read = async (response) => ({ name: response.headers.get("content-disposition")?.match(/filename="(.+)"/)?.[1], file: await response.blob() });
-  const { name, file, reason } = await ask(back.action, read, { method: "POST", body }).catch((error) => ({ reason: sentences(error) }));
+  const { name, file, reason } = await ask(back.action, read, { method: "POST", body }, WORKBOOK_SECONDS).catch((error) => ({ reason: sentences(error) }));
   note.textContent = name ? `✓ ${name}` : reason ?? button.dataset.failed;
   if (!name) return;
   const link = Object.assign(document.createElement("a"), { href: URL.createObjectURL(file), download: name });

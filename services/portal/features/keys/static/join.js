@@ -1,7 +1,9 @@
 /** The invitee's page: derive a key from a sign-in code and register it with the link's one-time key. Opening it changes nothing. */
 
 import { askOwnCode, chosenCode, finishCode, keyFields, nameCode } from "./code_form.js";
+import { fetchInTime } from "./deadline.js";
 import { Refused } from "./faults.js";
+import { sayIfLost } from "./following.js";
 import { oneTimeSigner, referenceOf, secretOf } from "./invitation_link.js";
 import { checkCode } from "./key_line.js";
 import { freeKid, holderLabel, slugOf } from "./key_names.js";
@@ -26,10 +28,12 @@ let attempt = null;
 async function findInvitation() {
   const address = `${words.invitations}/${await referenceOf(secret)}.json`;
   for (let misses = 0; misses < LOOKUPS; await pause()) {
-    const response = await fetch(address, { cache: "no-store" }).catch(() => null);
+    const response = await fetchInTime(address).catch(() => null);
     const found = response?.ok ? await response.json().catch(() => null) : null;
+    const isAnswered = found !== null || response?.status === 404;
+    sayIfLost(!isAnswered);
     if (found !== null) return found;
-    if (response?.status === 404) misses += 1;
+    if (isAnswered) misses += 1;
   }
   return null;
 }

@@ -1,5 +1,6 @@
 /** The sign-in page, which is also shown in place of any page that needs a session. */
 
+import { fetchInTime } from "./deadline.js";
 import { holderLabel } from "./key_names.js";
 import { attendOpening } from "./key_opening.js";
 import { at, onSubmit, origin, root, tell, words } from "./key_parts.js";
@@ -18,7 +19,7 @@ function proceed(home) {
 
 /** Proceed if the server accepts the credentials, and otherwise show its reason. */
 async function confirmAccess(home) {
-  const response = await fetch(words.check, { cache: "no-store" }).catch(() => null);
+  const response = await fetchInTime(words.check).catch(() => null);
   if (response?.ok) return proceed(home);
   const problem = await response?.json().catch(() => null);
   if (response?.status === 401) endSession();

@@ -1,5 +1,6 @@
 /** A trustee's connection to the site: the log, which this device verifies, and the door. */
 
+import { fetchInTime } from "./deadline.js";
 import { officeOf, openStoredKey } from "./keys.js";
 import { UnreadableError } from "./log_follower.js";
 import { abandonSeat, areSame, Overtaken, seatRecords } from "./seat_records.js";
@@ -8,7 +9,7 @@ import { office, origin, root, signInAgain } from "./signed_in.js";
 import { Seat } from "./trustee_seat.js";
 import { VerifiedYear } from "./verified_year.js";
 
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_SECONDS = 60;
 
 /** Nobody who may sign for this office is signed in. As after any UnreadableError, the work can be tried again. */
 export class SignedOut extends UnreadableError {}
@@ -17,17 +18,13 @@ const archive = {
   // The server still answers for a partial tile after it has become full.
   has: () => false,
   async read(path) {
-    const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
     try {
-      const response = await fetch(`/archive/${path}`, { signal: timeout.signal, cache: "no-store" });
+      const response = await fetchInTime(`/archive/${path}`, {}, TIMEOUT_SECONDS);
       if (response.status === 401 && !(await signInAgain())) throw new SignedOut();
       if (response.ok) return new Uint8Array(await response.arrayBuffer());
     } catch (error) {
       // A lost connection is handled like an error status.
       if (error instanceof SignedOut) throw error;
-    } finally {
-      clearTimeout(timer);
     }
     throw new UnreadableError(path);
   },

@@ -1,6 +1,7 @@
 /** A member's roll-call vote: its button signs at once, unless the review has more to say than the form. */
 
 import "./countdown.js";
+import { fetchInTime } from "./deadline.js";
 import { dropDraft } from "./drafts.js";
 import "./form.js";
 import { signAtOnce } from "./short_signing.js";
@@ -16,7 +17,7 @@ let wakeUp = null;
 
 async function plan(fields) {
   // The ordinary submission shows whatever went wrong here.
-  const text = await fetch(form.action, { method: "POST", body: fields }).then((response) => response.text(), () => "");
+  const text = await fetchInTime(form.action, { method: "POST", body: fields }).then((response) => response.text(), () => "");
   const review = new DOMParser().parseFromString(text, "text/html").querySelector("#review[data-routine]");
   // Under the draft's id, a changed vote would pass for a duplicate of one whose answer was lost.
   return review && [{ ...JSON.parse(review.dataset.event), id: crypto.randomUUID() }];
@@ -32,7 +33,7 @@ async function followVote() {
   const place = document.getElementById("signed-vote");
   const own = `.own-vote[data-ballot="${place.dataset.ballot}"]`;
   for (;;) {
-    const response = await fetch(place.dataset.screen, { cache: "no-store", headers: { "if-none-match": tag } }).catch(() => null);
+    const response = await fetchInTime(place.dataset.screen, { headers: { "if-none-match": tag } }).catch(() => null);
     const text = response?.ok ? await response.text().catch(() => "") : "";
     const screen = new DOMParser().parseFromString(text, "text/html").getElementById("live");
     if (screen && Number(screen.dataset.position) >= signedAt) {
