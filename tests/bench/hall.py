@@ -1,101 +1,56 @@
-"""A full hall, beside the last release: every unit's phone polls the conference's screen, and all vote within seconds."""
+"""A full hall, beside the last release: a roll call opens, every unit's phone votes within seconds, and it closes."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import shutil
+import ssl
 import time
+from contextlib import AsyncExitStack, contextmanager
 from datetime import timedelta
-from http import HTTPStatus
 from itertools import takewhile
 from statistics import median
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 import httpx
 
-from services.portal.core.desk.request_context import ROOT
-from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
+from tests.bench.baseline import LAST_RELEASE, Baseline, start_interpreter
+from tests.bench.hall_phones import FollowingPhone, PollingPhone
 from tests.bench.serving import prepare_data_folder, serving, site_url, tree_cpu_seconds
+from tests.deploy.proxies import PROCESSES, nginx
 from tests.tools.scenarios.many_units import year_of
-from thidua.client._access import ACCESS_HEADER
-from thidua.client.door_client import JOSE, Publisher
+from thidua.client.door_client import Publisher
 from thidua.contracts import ballots as b
-from thidua.deciding.log_index import ChainHead
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import wait_until
+from thidua.testing.waiting import until, wait_until
 
 if TYPE_CHECKING:
-    from datetime import datetime
     from pathlib import Path
 
-    import psutil
-
-    from services.tools.scenarios.format import Line
     from tests.bench.figures import Report
 
-POLL_SECONDS: Final = 3
 VOTING_SECONDS: Final = 10
-MOST_SECONDS: Final = 5
-_TIMEOUT_SECONDS: Final = 120
-_RESULT: Final = '<p class="what">Kết quả</p>'
+POLLING_RELEASES: Final = {"0.10.0"}
+_TIMEOUT_SECONDS: Final = 180
+_BROWSER_CONNECTIONS: Final = 6
 
 
 class Cost(NamedTuple):
     cpu: float
-    delay: float
+    button: float
+    result: float
     pages: int
-
-
-class Phone:
-    """A signed-in unit, which requests the screen as ``live.js`` does and sends its signed events to the door."""
-
-    def __init__(self, site: httpx.AsyncClient, publisher: Publisher, cycle: str) -> None:
-        self._site = site
-        self._publisher = publisher
-        self._cycle = cycle
-        self._session = {ACCESS_HEADER: publisher.session()}
-        self._tag = ""
-        self.pages = 0
-
-    async def refresh(self) -> bool:
-        """Request the screen, and return whether it has the result."""
-        unit = self._publisher.source.rpartition("/")[2]
-        headers = self._session | {"if-none-match": self._tag}
-        response = await self._site.get(f"{ROOT}/{unit}/hoi-nghi/{self._cycle}", headers=headers)
-        # The page, too, asks an overloaded server again at its next poll.
-        if response.status_code in {HTTPStatus.NOT_MODIFIED, HTTPStatus.SERVICE_UNAVAILABLE}:
-            return False
-        self._tag = response.raise_for_status().headers["etag"]
-        self.pages += 1
-        return _RESULT in response.text
-
-    async def await_result(self, delay: float) -> float:
-        """Poll from *delay* seconds on, and return the time at which the result is shown."""
-        while True:
-            await asyncio.sleep(delay)
-            if await self.refresh():
-                return time.monotonic()
-            delay = POLL_SECONDS
-
-    async def send(self, kind: str, data: dict[str, Any], at: datetime) -> None:
-        path = f"/v1/keys/{self._publisher.kid}/head?service=ballots"
-        response = await self._site.get(path, headers=self._session)
-        head = response.raise_for_status().json()["heads"]["ballots"]
-        if head["seq"]:
-            self._publisher.heads["ballots"] = ChainHead(head["seq"], head["hash"])
-        jws = self._publisher.sign(kind, self._cycle, data, time=at)
-        headers = self._session | {"content-type": JOSE, "prefer": "wait=30"}
-        response = await self._site.post("/v1/events", content=jws, headers=headers)
-        assert response.json().get("outcome") == "recorded", response.text
+    refused: int
 
 
 def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
-    """Hold the same roll call on both versions in turn, each time on a copy of the same log."""
+    """Hold the same roll call on both versions in turn, each time on a copy of the same log, and then through nginx."""
     year = year_of(units)
-    before = [*takewhile(lambda line: line.type != b.VoteCast.TYPE, year.lines)]
-    first_vote = year.lines[len(before)]
-    opening = next(line for line in reversed(before) if line.type == b.BallotOpened.TYPE)
+    vote = next(line for line in year.lines if line.type == b.VoteCast.TYPE)
+    *before, opening = takewhile(lambda line: line is not vote, year.lines)
+    assert opening.type == b.BallotOpened.TYPE
     baseline = Baseline(folder / "baseline", LAST_RELEASE)
     scenario = folder / "year.jsonl"
     # Both versions then decide by the newest rules that the release has.
@@ -109,63 +64,115 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
         for path in prepared.glob(f"secrets/founding/keys/{unit}.pem")
     ]
     assert len(publishers) == units
-    versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
+
+    def hold(name, spawn, kind, *, is_public=False):
+        data = shutil.copytree(prepared, folder / name)
+        signers = [
+            Publisher(year.setup.origin, f"/units/{unit}", f"{unit}/1", key)
+            for unit, key in publishers
+        ]
+        with serving(spawn, data, "--access", "members") as root, _entrance(data, is_public) as url:
+            log = data / "logs" / "reporting.log"
+            wait_until(lambda: b"self_checked" in log.read_bytes(), "the first check")
+            voting = _hold_roll_call(root, url, kind, signers, opening, vote, loads_pages=is_public)
+            return asyncio.run(asyncio.wait_for(voting, _TIMEOUT_SECONDS))
+
+    versions = {
+        LAST_RELEASE: (baseline.spawn, FollowingPhone),
+        "now": (start_interpreter, FollowingPhone),
+    }
+    if LAST_RELEASE in POLLING_RELEASES:
+        versions[LAST_RELEASE] = (baseline.spawn, PollingPhone)
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
     for run in range(runs):
         for version in reversed(versions) if run % 2 else versions:
-            data = shutil.copytree(prepared, folder / f"{version}-{run}")
-            with serving(versions[version], data, "--access", "members") as root:
-                log = data / "logs" / "reporting.log"
-                wait_until(lambda log=log: b"self_checked" in log.read_bytes(), "the first check")
-                signers = {
-                    unit: Publisher(year.setup.origin, f"/units/{unit}", f"{unit}/1", key)
-                    for unit, key in publishers
-                }
-                voting = _vote(root, site_url(data), signers, opening, first_vote)
-                costs[version].append(asyncio.run(asyncio.wait_for(voting, _TIMEOUT_SECONDS)))
-    then, now = (costs[version] for version in versions)
-    ratio = median(cost.cpu for cost in now) / median(cost.cpu for cost in then)
-    report.add(f"hall of {units}, CPU of all processes", "s", [cost.cpu for cost in now])
-    report.add(f"… of {LAST_RELEASE}", "s", [cost.cpu for cost in then])
-    report.add("… ratio", "×", [ratio], at_most=MOST_GROWTH)
-    each_then, each_now = (median(cost.cpu / cost.pages for cost in one) for one in (then, now))
-    # A server that cannot keep up is polled less often, which lowers its total.
-    report.add("… ratio for each screen rendered", "×", [each_now / each_then])
-    report.add("result on every phone", "s", [cost.delay for cost in now], at_most=MOST_SECONDS)
-    report.add(f"… of {LAST_RELEASE}", "s", [cost.delay for cost in then])
-    report.add("screens rendered", "pages", [cost.pages for cost in now])
-    report.add(f"… of {LAST_RELEASE}", "pages", [cost.pages for cost in then])
+            costs[version].append(hold(f"{version}-{run}", *versions[version]))
+    _report_costs(report, units, *costs.values())
+    public = hold("public", *versions["now"], is_public=True)
+    report.add(
+        "through nginx with TLS, answers 429 and 503", "requests", [public.refused], at_most=0
+    )
+    report.add("… result on every phone", "s", [public.result])
 
 
-async def _vote(
-    root: psutil.Process, url: str, signers: dict[str, Publisher], opening: Line, vote: Line
-) -> Cost:
-    """Let every unit send *vote* and the presiding unit close the roll call, until every phone shows the result."""
-    limits = httpx.Limits(max_connections=None)
-    async with httpx.AsyncClient(
-        base_url=url, timeout=_TIMEOUT_SECONDS, limits=limits, trust_env=False
-    ) as site:
-        phones = {unit: Phone(site, signer, vote.subject) for unit, signer in signers.items()}
-        for phone in phones.values():
-            assert not await phone.refresh()
+def _report_costs(report, units, then, now):
+    for name, unit, field, compared, most in (
+        (f"hall of {units}, CPU of all processes", "s", "cpu", "cpu", 1),
+        ("result on every phone", "s", "result", "result", 1 / 3),
+        ("button to vote on every phone", "s", "button", "result", 1.6),
+        ("screens rendered", "pages", "pages", "pages", None),
+    ):
+        figures = [getattr(cost, field) for cost in now]
+        report.add(name, unit, figures)
+        report.add(f"… of {LAST_RELEASE}", unit, [getattr(cost, field) for cost in then])
+        ratio = median(figures) / median(getattr(cost, compared) for cost in then)
+        report.add(f"… ratio to that release's {compared}", "×", [ratio], at_most=most)
+
+
+@contextmanager
+def _entrance(data, is_public):
+    """Yield the address of ``serve``, or of the Compose stack's public proxy in front of it."""
+    url = site_url(data)
+    if not is_public:
+        yield url
+        return
+    upstream = SimpleNamespace(server_port=httpx.URL(url).port)
+    folder = data.with_name("nginx")
+    folder.mkdir()
+    with nginx(
+        SimpleNamespace(servers=dict.fromkeys(PROCESSES, upstream)), folder, "tls"
+    ) as public:
+        yield public
+
+
+async def _hold_roll_call(root, url, kind, signers, opening, vote, *, loads_pages):
+    """Open the roll call, let every unit send *vote*, and close it, until every phone has its screen of the result."""
+    trusting = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    trusting.check_hostname = False
+    trusting.verify_mode = ssl.CERT_NONE
+    limits = httpx.Limits(max_connections=_BROWSER_CONNECTIONS)
+    async with AsyncExitStack() as clients, asyncio.TaskGroup() as tasks:
+        phones = []
+        for signer in signers:
+            client = httpx.AsyncClient(
+                base_url=url,
+                timeout=_TIMEOUT_SECONDS,
+                limits=limits,
+                verify=trusting,
+                trust_env=False,
+            )
+            phones.append(kind(await clients.enter_async_context(client), signer, vote.subject))
+            await phones[-1].refresh()
+        [chair] = [phone for phone in phones if phone.unit == opening.publisher]
+        shares = {phone: number / len(phones) for number, phone in enumerate(phones)}
         cpu = tree_cpu_seconds(root)
-        shares = {phone: number / len(phones) for number, phone in enumerate(phones.values())}
-        polling = asyncio.gather(
-            *(phone.await_result(POLL_SECONDS * share) for phone, share in shares.items())
-        )
-        began = time.monotonic()
-        waiting = [*phones.values()]
-        async with asyncio.TaskGroup() as votes:
-            while waiting:
-                phone = waiting.pop(0)
-                await asyncio.sleep(began + VOTING_SECONDS * shares[phone] - time.monotonic())
-                votes.create_task(phone.send(vote.type, vote.data, vote.time))
+        following = [tasks.create_task(phone.follow(share)) for phone, share in shares.items()]
+
+        # A step is never the first thing in a hall, so every phone is already waiting.
+        await asyncio.sleep(3)
+        opened = time.monotonic()
+        await chair.send(opening.type, opening.data, opening.time)
+        button = max(await asyncio.gather(*(phone.has_button for phone in phones))) - opened
+
+        async def cast(phone):
+            await asyncio.sleep(VOTING_SECONDS * shares[phone])
+            if loads_pages:
+                await phone.open_voting_page()
+            await phone.send(vote.type, vote.data, vote.time)
+
+        await asyncio.gather(*map(cast, phones))
+        assert not any(phone.has_result.done() for phone in phones)
         # A sandbox takes its time from the events, so nobody waits for the time to check the votes.
-        closing = {"ballot": vote.data["ballot"]}
         closed = time.monotonic()
-        await phones[opening.publisher].send(
-            b.RollCallClosed.TYPE, closing, vote.time + timedelta(minutes=1)
+        await chair.send(
+            b.RollCallClosed.TYPE, {"ballot": vote.data["ballot"]}, vote.time + timedelta(minutes=1)
         )
-        delay = max(await polling) - closed
-        pages = sum(phone.pages - 1 for phone in phones.values())
-        return Cost(tree_cpu_seconds(root) - cpu, delay, pages)
+        result = max(await asyncio.gather(*(phone.has_result for phone in phones))) - closed
+        await until(
+            lambda: all(phone.is_current() for phone in phones), "every phone has its own screen"
+        )
+        for task in following:
+            task.cancel()
+        pages = sum(phone.pages - 1 for phone in phones)
+        refused = sum(len(phone.refused) for phone in phones)
+        return Cost(tree_cpu_seconds(root) - cpu, button, result, pages, refused)

@@ -21,7 +21,7 @@ from tests.bench.commit_point import (
     _wait_for_first_fingerprints,
 )
 from tests.bench.measures import cpu_seconds
-from tests.support.paths import ROOT
+from tests.bench.page_scripts import WAIT_SECONDS, script_constant
 from thidua.service.embedded_redis import LOOPBACK, free_port
 
 PAGES = 100
@@ -29,14 +29,7 @@ QUIET_SECONDS = 40
 _SPAWN = multiprocessing.get_context("spawn")
 
 
-def _constant(script, name):
-    return int(
-        re.search(rf"const {name} = (\d+);", (ROOT / "services/portal" / script).read_text())[1]
-    )
-
-
-WAIT_SECONDS = _constant("core/desk/static/following.js", "WAIT_SECONDS")
-STATUS_SECONDS = _constant("features/log/static/services_diagram.js", "EVERY_MS") / 1000
+STATUS_SECONDS = script_constant("features/log/static/services_diagram.js", "EVERY_MS") / 1000
 
 
 class Connection:

@@ -84,7 +84,7 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
     """Return the cell that holds an action, or ``None`` if there is none or the log's tabs are read-only."""
     data = offer.data
     cell = CELLS.get(type(data))
-    if cell is None or min(fold.version() for fold in ledger.folds.values()) < TABS_EDITABLE_SINCE:
+    if cell is None or ledger.judge_version < TABS_EDITABLE_SINCE:
         return None
     fields = dict(data)
     if "adjustment" in fields and not _has_row(ledger, offer.subject, fields):

@@ -109,6 +109,11 @@ class Ledger:
         return next(iter(self._folds.values())).root_authority
 
     @property
+    def judge_version(self) -> int:
+        """The oldest version of the rules that one of the services follows."""
+        return min(fold.version() for fold in self.folds.values())
+
+    @property
     def is_sandbox(self) -> bool:
         """Whether the log is a sandbox, which runs on a simulated clock."""
         return self.registry(self.root_authority).sandbox

@@ -38,7 +38,7 @@ Version = Annotated[int | None, Query(ge=1, le=_MAX_POSITION)]
 FilterText = Annotated[str | None, Query(max_length=300)]
 
 
-def _cycle_from_path(authority: Code, cluster: Code, year: Year) -> str:
+async def _cycle_from_path(authority: Code, cluster: Code, year: Year) -> str:
     return f"{authority}/{cluster}/{year}"
 
 

@@ -244,7 +244,7 @@ class YearEditor:
 
     @cached_property
     def judge_version(self) -> int:
-        return min(fold.version() for fold in self.request.ledger.folds.values())
+        return self.request.ledger.judge_version
 
     @cached_property
     def is_editable(self) -> bool:

@@ -12,19 +12,20 @@ from services.access.guard import READER
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.held_keys import held_authority_kid
 from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages, read_form
+from services.portal.core.live_parts import LIVE
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import request_address
 from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.core.workspace.draft import Change, Draft
 from services.portal.features.conference.conference import (
-    ballot_counts_match,
     counting_board_successors,
     group_by_step,
 )
 from services.portal.features.conference.hall import HallCache
 from services.portal.features.conference.headline import choose_headline
 from services.portal.features.conference.own_vote import own_votes, time_to_vote_after_leaving
+from services.portal.features.conference.shared_stage import STAGE
 from services.portal.features.conference.steps.agenda import Agenda
 from services.portal.features.conference.steps.meeting import (
     attendance_change_step,
@@ -141,7 +142,7 @@ class _ConferencePage(DeskPages):
         """
         Render the conference page, or respond with HTTP 304 if nothing has changed.
 
-        Every client polls this page every few seconds. They take turns, because threads that compete for the
+        A whole hall requests this page at each new phase. They take turns, because threads that compete for the
         interpreter need more CPU time, and would each read another position of the log.
         """
         async with self._turn:
@@ -203,6 +204,8 @@ class _ConferencePage(DeskPages):
         screen = Screen(request, self.live, cycle, is_projected=is_projected, state=hall.state)
         has_attendance = screen.is_in_session and screen.conference.attending
         recorders = ledger.frame(cycle).recording.recorders
+        may_record = request.code in {of_year.authority, *view.led.units, *recorders}
+        follows_all = may_record or screen.presides or is_projected
         join = f"{site}{formatter.root}{ROOT}{_JOIN}/{cycle}"
         agenda = Agenda(screen, start, way)
         return self.render_page(
@@ -210,30 +213,28 @@ class _ConferencePage(DeskPages):
             f"{ROOT}/{request.code}/hoi-nghi/{cycle}",
             request.read,
             ledger,
-            cycle=cycle,
+            **hall.stage_context(),
             code=request.code,
-            of_year=of_year,
-            at=view,
+            stage_path=f"{LIVE}{STAGE}/{cycle}",
+            changes=hall.changes,
+            ballot_in_progress=hall.ballot_in_progress,
+            follows_all=follows_all,
+            lists_voters=follows_all or not hall.changes.are_votes_shared,
             for_all=hall.render_once,
-            annulled=hall.annulled,
             latest_result=lambda: latest_result_position(request.read, cycle=cycle),
             join=join,
             site_address=site,
             holds_authority_key=bool(held_authority_kid(screen.year.registry)),
-            may_record=request.code in {of_year.authority, *view.led.units, *recorders},
+            may_record=may_record,
             qr=qr_code(join, formatter.t("Mã QR của địa chỉ này", "QR code of this address")),
-            agree=ballot_counts_match,
             keyless=screen.keyless,
             took_over=counting_board_successors(screen.year.registry, view, screen.year.today),
-            brief=hall.short_names,
             steps={
                 step: [(task, task_title(task, request.display_names(task))) for task in tasks]
                 for step, tasks in group_by_step(screen.all_tasks(), cycle, view).items()
             },
             agenda=agenda,
             headline=choose_headline(screen, agenda, view, hall.announcement),
-            keepers=hall.keepers,
-            secrets=[one for one in hall.state.secret_ballots if one.stage != "unused"],
             secret_tasks=secret_tasks(request, cycle, hall.state),
             closing_rule=closing_rule,
             trustee_path=trustee_path,
@@ -243,7 +244,6 @@ class _ConferencePage(DeskPages):
             is_attending=screen.is_in_session and request.code in screen.conference.attending,
             is_absent=has_attendance
             and request.code in set(screen.state.members) - screen.conference.attending,
-            left={ballot.name: ballot.left for ballot in screen.state.ballots},
             own_votes=own_votes(screen),
             leaves_at=time_to_vote_after_leaving(screen),
             signer=request.source,

@@ -1,19 +1,25 @@
 """
 What all readers of a conference's screen have in common, computed once for each change of the log.
 
-Every phone in the hall requests the screen again after each vote. Nothing here may depend on the reader.
+Every phone in the hall requests the screen at about the same time. Nothing here may depend on the reader.
 """
 
 from __future__ import annotations
 
 import threading
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from services.ballots import queries as ballots
 from services.portal.features.conference.authority_shares import keepers_of_ballot
-from services.portal.features.conference.conference import conference_view, shorten_names
+from services.portal.features.conference.changes import read_changes
+from services.portal.features.conference.conference import (
+    ballot_counts_match,
+    conference_view,
+    shorten_names,
+)
 from services.portal.features.conference.headline import read_announcement
 from services.reporting.projections.voting.ballot_queries import awaited_repeats
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
 
 if TYPE_CHECKING:
@@ -40,7 +46,37 @@ class Hall:
             for secret in self.state.secret_ballots
         }
         self.annulled = awaited_repeats(request.read, cycle)
+        self.changes = read_changes(
+            request.read, ledger, cycle, self.view, self.state, self.announcement
+        )
+        self.of_year = find_cycle(request.read, cycle)
+        self._cycle = cycle
         self._parts: dict[str, Markup] = {}
+
+    @property
+    def ballot_in_progress(self) -> str:
+        """The name of the ballot that is open, or else of a secret one that is being prepared or counted."""
+        if running := self.view.running_ballot:
+            return running.ballot.ballot
+        return next((secret.draft.ballot for secret in reversed(self._secrets)), "")
+
+    @property
+    def _secrets(self) -> list[ballots.SecretProgress]:
+        return [secret for secret in self.state.secret_ballots if secret.stage != "unused"]
+
+    def stage_context(self) -> dict[str, Any]:
+        """Return what the stage's template needs besides its headline."""
+        return {
+            "cycle": self._cycle,
+            "of_year": self.of_year,
+            "at": self.view,
+            "annulled": self.annulled,
+            "agree": ballot_counts_match,
+            "brief": self.short_names,
+            "keepers": self.keepers,
+            "secrets": self._secrets,
+            "left": {ballot.name: ballot.left for ballot in self.state.ballots},
+        }
 
     def render_once(self, name: str, caller: Callable[[], Markup]) -> Markup:
         """Return the body of a template's ``call`` block as the first reader got it."""

@@ -11,6 +11,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature
 from services.portal.features.conference.conference_page import conference_pages
+from services.portal.features.conference.shared_stage import live_stage
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 
 if TYPE_CHECKING:
@@ -28,4 +29,6 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api], desk=[conference_pages])
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], live_parts=[live_stage], desk=[conference_pages]
+)

@@ -18,6 +18,7 @@ from tests.portal.features.conference.hall import (
     shown,
     take,
 )
+from tests.portal.features.conference.phones import Phones
 from tests.portal.features.workspace.office import CYCLE, text_of
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.support.clock import LAST_YEAR, real_now
@@ -125,6 +126,25 @@ class Devices:
 async def drafted(offices, changes=None):
     events = await take(offices["AA"], TWO_NOMINEES | (changes or {}), ELECTRONIC)
     return Devices(offices, events["election-drafted"])
+
+
+async def test_the_shared_stage_tells_a_phone_of_every_change_in_a_secret_ballot(offices):
+    chair = await in_session(offices)
+    phones = Phones(chair.desk, chair.client, CYCLE, ["CC", "EE"])
+    devices = await drafted(offices)
+    await phones.check()
+    await devices.make_key()
+    await phones.check()
+    devices.confirm()
+    for unit in UNITS:
+        await phones.check()
+        devices.register(unit)
+    await take(chair)
+    for unit in ("AA", "CC", "CC", "BB", "DD", "EE"):
+        await phones.check()
+        devices.vote(unit)
+    await phones.check()
+    assert phones.spared > 5
 
 
 async def test_each_stage_is_a_task_of_those_whom_it_awaits(offices, clock):

@@ -1,12 +1,8 @@
-/** Live updates: the page is refetched every three seconds. What the user has entered or expanded stays. */
+/** Live updates of the conference's screen. What the user has entered or expanded stays. */
 
-import { fetchInTime } from "./deadline.js";
+import { HallFollower } from "./hall_follower.js";
 
-const EVERY_MS = 3000;
 const place = document.getElementById("live");
-const lost = document.getElementById("lost");
-let tag = null;
-let isPaused = false;
 
 function keepInput(form, fresh) {
   if (!form || form.dataset.name !== fresh?.dataset.name) return;
@@ -21,17 +17,16 @@ function keepInput(form, fresh) {
 }
 
 /** Each part's markup as the server sent it. */
-const sent = new Map([...place.querySelectorAll("[data-part]")].map((part) => [part.id, part.innerHTML]));
+const sent = new Map([...place.querySelectorAll("[data-part]")].map((part) => [part.id, part.innerHTML.trim()]));
 
-function take(html) {
-  const fresh = new DOMParser().parseFromString(html, "text/html").getElementById("live");
-  if (fresh === null || Number(fresh.dataset.position) < Number(place.dataset.position)) return;
+function take(fresh) {
+  place.classList.remove("behind");
   place.dataset.position = fresh.dataset.position;
   const focused = document.activeElement;
   for (const part of fresh.querySelectorAll("[data-part]")) {
     // Replacing an unchanged part would interrupt typing, and screen readers would repeat it.
-    if (sent.get(part.id) === part.innerHTML) continue;
-    sent.set(part.id, part.innerHTML);
+    if (sent.get(part.id) === part.innerHTML.trim()) continue;
+    sent.set(part.id, part.innerHTML.trim());
     const shown = document.getElementById(part.id);
     for (const one of shown.querySelectorAll("details[id]")) {
       const same = part.querySelector(`#${CSS.escape(one.id)}`);
@@ -44,38 +39,33 @@ function take(html) {
   if (focused?.id && !focused.isConnected) document.getElementById(focused.id)?.focus({ preventScroll: true });
 }
 
-/** Show the latest state, and return its log position. */
-export async function refresh() {
-  try {
-    const headers = tag === null ? {} : { "if-none-match": tag };
-    const answer = await fetchInTime(location.href, { headers });
-    // The session has ended, and the sign-in page takes this one's place.
-    if (answer.status === 401) location.reload();
-    lost.hidden = answer.ok || answer.status === 304;
-    const html = await answer.text();
-    if (answer.ok && !isPaused) {
-      tag = answer.headers.get("etag");
-      take(html);
-    }
-  } catch {
-    lost.hidden = false;
-  }
-  return Number(place.dataset.position);
+function showStage({ stage }, isAhead) {
+  // Its buttons and lists belong to an earlier phase.
+  place.classList.toggle("behind", isAhead);
+  if (sent.get("stage") === stage.trim()) return;
+  sent.set("stage", stage.trim());
+  document.getElementById("stage").innerHTML = stage;
 }
+
+const hall = new HallFollower({
+  stage: place.dataset.stage,
+  screen: location.href,
+  own: place.dataset,
+  onScreen: take,
+  onStage: showStage,
+});
+
+/** Show the latest state, and return its log position. */
+export const refresh = () => hall.refresh();
 
 /** Keep the page as it is during `work`, so that it does not show half of a step. */
 export async function whilePaused(work) {
-  isPaused = true;
+  hall.isPaused = true;
   try {
     return await work();
   } finally {
-    isPaused = false;
+    hall.isPaused = false;
   }
 }
 
-async function poll() {
-  if (!isPaused) await refresh();
-  setTimeout(poll, EVERY_MS);
-}
-
-setTimeout(poll, EVERY_MS);
+hall.start();

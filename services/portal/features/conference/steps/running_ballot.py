@@ -32,7 +32,11 @@ def ballot_step(screen: Screen, ballot: ballots.Ballot) -> Step | None:
     t = screen.t
     awaited = ballots.units_awaited(ballot, screen.conference, screen.year.judge_version)
     unrecorded = awaited - ballot.entered_by_others
-    notes = _confirmation_notes(screen, ballot, awaited)
+    # The stage names the awaited units. A member's own screen is not fetched at each vote, so it names no other unit.
+    named = awaited
+    if not screen.presides:
+        named = awaited & {screen.code}
+    notes = _confirmation_notes(screen, ballot, named)
     allows_hands = ballot.about in screen.year.frame.rulebooks[ballot.rulebook].by_hands
     if screen.presides and allows_hands and unrecorded:
         return _hands_step(screen, ballot, unrecorded, notes)
@@ -49,8 +53,11 @@ def ballot_step(screen: Screen, ballot: ballots.Ballot) -> Step | None:
     if screen.presides and awaited.intersection(ballot.written_opinions):
         url = screen.year.desk_url(f"sua-sai?nam={screen.year.cycle}")
         other_links.append(Link(t("Rút ý kiến bằng văn bản", "Withdraw a written opinion"), url))
+    title = t("Đang chờ các đơn vị khác", "Waiting for the other units")
+    if named:
+        title = f"{t('Đang chờ', 'Waiting for')}: {screen.names(named)}"
     return Step(
-        title=f"{t('Đang chờ', 'Waiting for')}: {screen.names(awaited)}",
+        title=title,
         notes=notes,
         link=next(iter(links), None),
         other_links=other_links,

@@ -4,16 +4,16 @@ import "./countdown.js";
 import { fetchInTime } from "./deadline.js";
 import { dropDraft } from "./drafts.js";
 import "./form.js";
+import { HallFollower } from "./hall_follower.js";
 import { signAtOnce } from "./short_signing.js";
 
-const EVERY_MS = 3000;
-const RETRY_MS = 250;
 const [form, button, status] = ["form", "sign", "told"].map((id) => document.getElementById(id));
+const place = document.getElementById("signed-vote");
 const { draft } = form.dataset;
 /** The log position of the vote that this page signed. */
 let signedAt = 0;
-let tag = "";
-let wakeUp = null;
+let hall = null;
+let ballotAtReceipt = null;
 
 async function plan(fields) {
   // The ordinary submission shows whatever went wrong here.
@@ -28,35 +28,35 @@ async function plan(fields) {
  *
  * A vote can close long before its time, so neither the form nor the receipt may keep showing that time.
  */
-async function followVote() {
-  wakeUp = () => {};
-  const place = document.getElementById("signed-vote");
+function showOwnVote(screen) {
   const own = `.own-vote[data-ballot="${place.dataset.ballot}"]`;
-  for (;;) {
-    const response = await fetchInTime(place.dataset.screen, { headers: { "if-none-match": tag } }).catch(() => null);
-    const text = response?.ok ? await response.text().catch(() => "") : "";
-    const screen = new DOMParser().parseFromString(text, "text/html").getElementById("live");
-    if (screen && Number(screen.dataset.position) >= signedAt) {
-      tag = response.headers.get("etag");
-      if (signedAt) place.replaceChildren(...screen.querySelectorAll(own));
-      else document.getElementById("vote-time").replaceChildren(...screen.querySelectorAll(`${own} .help`));
-    }
-    // Until it has the signed vote, the receipt asks more often.
-    const isBehind = screen && Number(screen.dataset.position) < signedAt;
-    await new Promise((resolve) => {
-      wakeUp = resolve;
-      setTimeout(resolve, isBehind ? RETRY_MS : EVERY_MS);
-    });
+  if (Number(screen.dataset.position) < signedAt) return;
+  if (!signedAt) {
+    document.getElementById("vote-time").replaceChildren(...screen.querySelectorAll(`${own} .help`));
+    return;
   }
+  place.replaceChildren(...screen.querySelectorAll(own));
+  leadOn(screen.dataset.ballot);
+}
+
+/** Go from the receipt to the conference when the next ballot begins. One that had begun already hides no receipt. */
+function leadOn(ballot) {
+  ballotAtReceipt ??= ballot;
+  if (![ballotAtReceipt, place.dataset.ballot, ""].includes(ballot)) location.assign(place.dataset.screen);
+}
+
+function followVote() {
+  const { stage, screen } = place.dataset;
+  hall = new HallFollower({ stage, screen, onScreen: showOwnVote, onStage: () => {} });
+  hall.start();
 }
 
 function finish(position) {
   dropDraft(draft);
   signedAt = position;
-  tag = "";
   // A first vote has no part on the screen until now.
-  if (wakeUp) wakeUp();
-  else followVote();
+  if (hall === null) followVote();
+  hall.refresh({ isForced: true });
   for (const node of document.querySelectorAll("#form, #handing, #wrong, main .next")) node.hidden = true;
 }
 
@@ -87,4 +87,7 @@ form.addEventListener("submit", async (event) => {
   lock(false);
 });
 
-if (document.getElementById("vote-time")) followVote();
+if (document.getElementById("vote-time")) {
+  followVote();
+  hall.refresh();
+}
