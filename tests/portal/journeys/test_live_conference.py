@@ -273,6 +273,52 @@ def test_a_live_conference_elects_a_chair_who_then_records_a_paper_report(
     errors[:] = [error for error in errors if not POLLING.search(error)]
 
 
+def test_a_phone_hides_its_button_until_it_has_caught_up_and_a_receipt_leads_to_the_next_ballot(
+    new_page, errors, tmp_path
+):
+    with ThreadPoolExecutor() as thread:
+        office = thread.submit(
+            asyncio.run, ranked_cluster(tmp_path, this_year() - 1, ONE_FLAG)
+        ).result()
+    units = {unit: office.unit(unit) for unit in ("AA", "CC", "DD")}
+    with time_machine.travel(real_now().timestamp()) as clock, office.desk as desk:
+        chair, voter, slow = (Attendee(new_page(), PHONE, unit) for unit in units.values())
+        for person, unit in zip((chair, voter, slow), units, strict=True):
+            person.page.goto(
+                desk.url(f"/ban-lam-viec/{unit}/hoi-nghi/{office.code}/K1/{this_year() - 1}")
+            )
+        for button in ("Ký và khai mạc", "Ký thông qua điểm và xếp hạng", "Ký và mở biểu quyết"):
+            chair.signs(button)
+        voter.sees("Việc của")
+        voter.go(re.compile("^Biểu quyết"))
+        voter.votes_for("CC")
+        slow.sees("Đã bỏ phiếu 1/5")
+        expect(slow.page.locator("#first")).to_be_visible()
+
+        held = []
+        slow.page.route("**/ban-lam-viec/DD/hoi-nghi/**", lambda route: held.append(route))
+        for group in chair.step.get_by_role("button", name="Tất cả tán thành Đơn vị CC").all():
+            chair.press(group)
+        chair.signs("Ký ý kiến giơ tay")
+        publish(chair, clock)
+        expect(slow.stage).to_contain_text("✓ CC 5/5")
+        expect(slow.page.locator("#first")).to_have_count(1)
+        expect(slow.page.locator("#first")).to_be_hidden()
+        slow.page.unroute_all()
+        slow.page.clock.fast_forward(20_000)
+        slow.sees("Biểu quyết đã kết thúc")
+
+        voter.sees("Biểu quyết đã kết thúc", "#receipt")
+        chair.go("Để sau")
+        chair.signs("Ký và mở biểu quyết")
+        expect(
+            voter.page.get_by_role("link", name=re.compile("^Biểu quyết.*Cụm trưởng")).first
+        ).to_be_visible()
+        for person in (chair, voter, slow):
+            person.page.goto("about:blank")
+    errors[:] = [error for error in errors if not POLLING.search(error)]
+
+
 def test_a_mistyped_paper_count_is_reviewed_annulled_and_entered_again(new_page, errors, tmp_path):
     with ThreadPoolExecutor() as thread:
         office = thread.submit(
