@@ -175,7 +175,8 @@ services:
       - -c
       - shared_buffers=${POSTGRES_SHARED_BUFFERS:-192MB}
       - -c
-      - max_connections=40
+      # Twelve each for four web processes and the four others that read, and three that PostgreSQL reserves.
+      - max_connections=100
       - -c
       - wal_compression=on
       - -c
@@ -194,7 +195,7 @@ services:
     networks: [database]
     mem_limit: ${POSTGRES_MEMORY:-768m}
     shm_size: 128m
-    pids_limit: 128
+    pids_limit: 160
     stop_grace_period: 60s
     healthcheck:
       # Check over TCP: during the first start the Unix socket responds before the database is set up.

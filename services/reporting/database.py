@@ -53,6 +53,9 @@ generations: Final = Table(
     Column("columns", JsonText, nullable=False),
 )
 
+MAX_CONNECTIONS: Final = 12
+"""The most connections that one process opens to PostgreSQL. Further requests wait for one of them."""
+_KEPT_CONNECTIONS: Final = 8
 _BEGIN_IMMEDIATE_OPTION: Final = "thidua_immediate"
 _PG_ADVISORY_LOCK_ID: Final = 7_446_438
 
@@ -93,7 +96,8 @@ def open_engine(url: str) -> Engine:
         engine = create_engine(
             parsed,
             pool_pre_ping=True,
-            pool_size=8,
+            pool_size=_KEPT_CONNECTIONS,
+            max_overflow=MAX_CONNECTIONS - _KEPT_CONNECTIONS,
             connect_args=POSTGRES_TIMEOUTS,
         )
         install_error_classifier(engine)

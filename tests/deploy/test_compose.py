@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
+from services.reporting.database import MAX_CONNECTIONS
 from services.tools.operations.health import DECIDING, PROCESSES
 from services.tools.operations.secret_mounts import SECRETS_BY_MOUNT
 from services.tools.operations.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
@@ -293,3 +294,12 @@ def test_every_variable_of_the_compose_file_is_in_the_example_and_a_default_is_t
         assert kind, f"{name} neither has a default nor is required"
         if kind == "-" and default:
             assert default == example[name], name
+
+
+def test_postgres_has_connections_and_processes_for_four_web_processes_and_all_others():
+    readers = [name for name in PROCESSES if "database" in SERVICES[name]["networks"]]
+    assert "web" in readers
+    [allowed] = re.findall(r"max_connections=(\d+)", words(SERVICES["postgres"]["command"]))
+    reserved_for_superusers = 3
+    assert (len(readers) + 3) * MAX_CONNECTIONS + reserved_for_superusers <= int(allowed)
+    assert SERVICES["postgres"]["pids_limit"] > int(allowed) + 20
