@@ -7,6 +7,7 @@ stay cached between batches.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from operator import itemgetter
 from types import MappingProxyType
@@ -75,10 +76,7 @@ class BufferedRows:
         store = self._stores[table.name]
         # Most callers pass every column, in which case no defaults need to be merged in.
         row = values if len(values) == store.width else store.blank | values
-        key = store.key_of(row)
-        store.pending[key] = row
-        if not store.appended:
-            store.cache[key] = row
+        store.put(store.key_of(row), row)
 
     def upsert(self, table: Table, *key: object, **values: object) -> None:
         """Update the given columns of the row with this primary key, creating the row if needed."""
@@ -86,21 +84,21 @@ class BufferedRows:
         before = self.get(table, *key)
         if before is None:
             before = store.blank | dict(zip(store.key, key, strict=True))
-        store.set(key, {**before, **values})
+        store.put(key, {**before, **values})
 
     def delete(self, table: Table, *key: object) -> None:
         """Delete the row with this primary key, if there is one."""
         if self.get(table, *key) is not None:
-            self._stores[table.name].set(key, None)
+            self._stores[table.name].put(key, None)
 
     def where(self, table: Table, **equals: object) -> list[Row]:
         """Return all rows that have the given column values, sorted by primary key."""
         store = self._stores[table.name]
-        if store.is_fully_loaded or store.load_all(self._batch_connection):
-            candidates: Iterable[Row | None] = store.cache.values()
-        else:
+        is_cached = store.is_fully_loaded or store.load_all(self._batch_connection)
+        candidates = store.cached_candidates(equals)
+        if not is_cached:
             stored = store.select_rows(self._batch_connection, equals)
-            candidates = {**stored, **store.cache}.values()
+            candidates += (row for key, row in stored.items() if key not in store.cache)
         filters = equals.items()
         rows = [r for r in candidates if r is not None and all(r[n] == v for n, v in filters)]
         return sorted(rows, key=lambda row: [str(row[name]) for name in store.key])
@@ -147,20 +145,39 @@ class _TableCache:
         self.cache: dict[Key, Row | None] = {}
         self.pending: dict[Key, Row | None] = {}
         self.is_fully_loaded = False
+        self._indexes: dict[str, defaultdict[object, set[Key]]] = {}
         self.writer: TableWriter | None = None
         self._may_load = not self.appended
 
-    def set(self, key: Key, row: Row | None) -> None:
+    def put(self, key: Key, row: Row | None) -> None:
         self.pending[key] = row
         if not self.appended:
-            self.cache[key] = row
+            self._remember(key, row)
+
+    def _remember(self, key: Key, row: Row | None) -> None:
+        self.cache[key] = row
+        if row is not None:
+            for name, index in self._indexes.items():
+                index[row[name]].add(key)
+
+    def cached_candidates(self, equals: Mapping[str, object]) -> list[Row | None]:
+        """Return the cached rows that may match. An index keeps a row under its former values too."""
+        name = next((name for name, value in equals.items() if isinstance(value, str)), None)
+        if name is None:
+            return list(self.cache.values())
+        if name not in self._indexes:
+            index = self._indexes[name] = defaultdict(set)
+            for key, row in self.cache.items():
+                if row is not None:
+                    index[row[name]].add(key)
+        return [self.cache[key] for key in self._indexes[name].get(equals[name], ())]
 
     def load(self, connection: Connection, key: Key) -> Row | None:
         if self.load_all(connection):
             return self.cache.get(key)
         matches = self.select_rows(connection, dict(zip(self.key, key, strict=True)))
         row = matches.get(key)
-        self.cache[key] = row
+        self._remember(key, row)
         return row
 
     def load_all(self, connection: Connection) -> bool:
@@ -172,6 +189,7 @@ class _TableCache:
         if count > _MAX_PRELOADED_ROWS:
             return False
         self.cache = {**self.select_rows(connection, {}), **self.cache}
+        self._indexes.clear()
         self.is_fully_loaded = True
         return True
 
@@ -204,10 +222,12 @@ class _TableCache:
         """Clear the cache if it exceeds its size limit. Evicted rows are reloaded on demand."""
         if len(self.cache) > _MAX_CACHED_ROWS:
             self.cache.clear()
+            self._indexes.clear()
             self.is_fully_loaded = False
 
     def clear_cache(self) -> None:
         self.cache.clear()
+        self._indexes.clear()
         self.pending.clear()
         self.is_fully_loaded = False
         self._may_load = not self.appended

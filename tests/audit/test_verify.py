@@ -53,7 +53,7 @@ def test_the_seed_years_archive_holds_in_every_check(sealed_year: Copy) -> None:
     assert nothing == {"V04", "V11", "V16", "V17", "V18", "V19"}
 
 
-@pytest.mark.parametrize("jobs", [2, verifying.FEW + 1])
+@pytest.mark.parametrize("jobs", [2, 3])
 def test_several_processes_give_the_same_report_as_one(sealed_year: Copy, jobs: int) -> None:
     # Only a large log starts processes by default. They receive the judges by pickling, which a closure breaks.
     assert sealed_year.verify(jobs=jobs) == sealed_year.verify(jobs=1)

@@ -47,6 +47,7 @@ from tests.bench.starting import started
 from tests.bench.sustained import load_held
 from tests.bench.table_reader import imports_measured
 from tests.bench.trustee import trustee_timed
+from tests.bench.verifying import measure_verify
 from tests.bench.voting import voted
 from tests.bench.watching import measure_watching
 from tests.bench.workbooks import workbook_read
@@ -73,6 +74,7 @@ LONG: Final = (
     "signed-pdf",
     "hall",
     "watching",
+    "verify",
 )
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -125,7 +127,7 @@ def _options() -> argparse.Namespace:
         "--province",
         type=Path,
         metavar="FOLDER",
-        help="keep the data of the parts pages and closed-years here and reuse it",
+        help="keep the data of the parts pages, verify and closed-years here and reuse it",
     )
     parser.add_argument("--json", type=Path, help="write the figures into this file too")
     return parser.parse_args()
@@ -148,6 +150,9 @@ def main() -> int:
             if "pages" in parts:
                 sizes = SHORT_PROVINCE if options.short else FULL_PROVINCE
                 pages_measured(report, options.keep or folder, *sizes)
+            if "verify" in parts:
+                clusters, runs = (2, 1) if options.short else (100, 3)
+                measure_verify(report, folder / "verify", options.keep or folder, clusters, runs)
             if "closed-years" in parts:
                 closed, size, runs = SHORT_CLOSED_YEARS if options.short else FULL_CLOSED_YEARS
                 kept = (options.keep or folder).resolve()

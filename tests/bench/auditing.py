@@ -36,7 +36,7 @@ FSCK: Final = Path(sys.prefix) / "foreign" / "fsck"
 def audited(report: Report, of: Cluster, folder: Path, entries: Sequence[bytes], runs: int) -> None:
     """Run the auditing benchmarks and add the results to *report*."""
     count = len(entries)
-    archive, seconds = sealed(of, folder, entries)
+    archive, seconds = sealed(ORIGIN, of.founding.root.verifying_key.spki, folder, entries)
     subprocess.run([sys.executable, "-c", _COMPILED], env=_environment(), check=True)
     report.add("sealing, 1,000 a checkpoint", "entries/s", [count / seconds], at_least=25_000)
     for signatures in (True, False):
@@ -79,20 +79,20 @@ class Took(NamedTuple):
     resident: float
 
 
-def sealed(of: Cluster, folder: Path, entries: Sequence[bytes]) -> tuple[Sealed, float]:
+def sealed(origin: str, root: str, folder: Path, entries: Sequence[bytes]) -> tuple[Sealed, float]:
     """
     Seal *entries* in batches of a thousand; return the archive and the seconds spent writing, verifying and signing.
 
     The read models' fingerprints are published in the archive, so that a verification has to rebuild them.
     """
-    signer = NoteSigner(ORIGIN, SigningKey.generate(Algorithm.EDDSA))
+    signer = NoteSigner(origin, SigningKey.generate(Algorithm.EDDSA))
     positioned = list(enumerate(entries, 1))
     archive = folder / "archive"
     began = time.perf_counter()
     writer = TileWriter(archive)
     for first in range(0, len(entries), SEALED_AT_ONCE):
         writer.add(entries[first : first + SEALED_AT_ONCE])
-        checkpoint = unsigned(ORIGIN, writer.size, writer.write())
+        checkpoint = unsigned(origin, writer.size, writer.write())
         note = checkpoint.signed(signer.line(checkpoint.text)).note.encode()
         write_whole(archive / kept_path(writer.size), note)
         write_whole(archive / CHECKPOINT, note)
@@ -100,10 +100,9 @@ def sealed(of: Cluster, folder: Path, entries: Sequence[bytes]) -> tuple[Sealed,
     prints = fingerprints_at_position(
         lambda after, most: positioned[after : after + most], len(entries)
     )
-    published = PublishedPrints(ORIGIN, len(entries), prints, projection_versions())
+    published = PublishedPrints(origin, len(entries), prints, projection_versions())
     write_whole(archive / published.path, published.signed(signer).encode())
     policy, vkey = folder / "policy", folder / "vkey"
-    root = of.founding.root.verifying_key.spki
     policy.write_text(write_policy(Policy(signer.public, root_spki=root)), encoding="utf-8")
     vkey.write_text(signer.public.vkey, encoding="ascii")
     return Sealed(archive, policy, vkey, len(entries)), passed
@@ -161,12 +160,14 @@ def _environment() -> dict[str, str]:
     return {name: of for name, of in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
 
 
-def timed(command: list[str], code: int) -> Took:
+def timed(command: list[str], code: int, **variables: str) -> Took:
     """Run and measure a command that must exit with *code*."""
     # Start it from a small process: a child's peak memory includes its parent's, and this process has the log
     # in memory.
     measured = [sys.executable, "-c", _MEASURED, *command]
-    done = subprocess.run(measured, capture_output=True, text=True, check=True, env=_environment())
+    done = subprocess.run(
+        measured, capture_output=True, text=True, check=True, env=_environment() | variables
+    )
     fields = done.stdout.split()
     if int(fields[0]) != code:
         raise AssertionError((command, fields[0]))

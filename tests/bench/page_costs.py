@@ -110,7 +110,9 @@ def _get_routes(routes: Iterable[Any], prefix: str = "") -> Iterator[str]:
 
 def _is_page(route: str) -> bool:
     """Return whether a route serves Vietnamese HTML; the English pages have the same handlers."""
-    is_other = re.match(rf"/(en|v1|static)(/|$)|{ROOT}/tep/|/dang-nhap/|/tro-giup/pictures/", route)
+    is_other = re.match(
+        rf"/(en|v1|static|truc-tiep)(/|$)|{ROOT}/tep/|/dang-nhap/|/tro-giup/pictures/", route
+    )
     return not is_other and "." not in route.rpartition("/")[2]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, as_completed
 from contextlib import contextmanager
@@ -49,7 +50,6 @@ if TYPE_CHECKING:
 
 SHARE: Final = 4096
 """The number of entries in one unit of work; a multiple of the bundle width."""
-FEW: Final = 2
 SELDOM: Final = 50_000, 20, 20
 """The garbage collection thresholds for workers, as arguments to ``gc.set_threshold``."""
 
@@ -403,7 +403,7 @@ def _run_workers(
     folder, size = task.folder, checkpoint.size
     until = None if unknown is None else unknown.position - 1
     # Starting a process takes longer than verifying a small log.
-    jobs = task.jobs or (1 if size <= SHARE else os.cpu_count() or 1)
+    jobs = task.jobs or (1 if size <= SHARE else _usable_cores())
     counts: dict[str, int] = {}
     futures: dict[Future[Parts], str | None] = {}
     done = Done.at(task.resume, checkpoint)
@@ -434,6 +434,13 @@ def _run_workers(
             progress(number, len(futures))
     hold_secret_ballots(ballot_entries.result(), findings, task.jobs)
     return counts
+
+
+def _usable_cores() -> int:
+    """Return the number of cores that this process may use, which can be fewer than the machine has."""
+    if sys.platform == "linux":
+        return len(os.sched_getaffinity(0))
+    return os.cpu_count() or 1
 
 
 def _jobs_reading_log_in_order(
@@ -467,10 +474,8 @@ def _jobs_reading_log_in_order(
     elif root is None:
         reason = "chính sách không nêu khóa gốc", "the policy does not name the root key"
         findings.not_checked("V07", *reason)
-    # When signatures keep the other process busy, replay and rebuild in one pass to avoid parsing events
-    # twice.
-    single_pass = jobs == 1 or (jobs <= FEW and task.signatures)
-    if task.judges and rebuilding is not None and single_pass:
+    # One pass parses each event only once. With a second process, the replay is the longest job and runs alone.
+    if task.judges and rebuilding is not None and jobs == 1:
         yield parts.judged_and_rebuilt_parts, folder, size, context, rebuilding
         return
     if task.judges:
@@ -570,3 +575,7 @@ def _compare_fingerprints(
             findings.holds("V15", count, vi, en)
         else:
             findings.nothing("V15", vi, en)
+
+
+# Former names, which released programs import.
+FEW: Final = 2

@@ -295,8 +295,7 @@ def test_a_phone_hides_its_button_until_it_has_caught_up_and_a_receipt_leads_to_
         slow.sees("Đã bỏ phiếu 1/5")
         expect(slow.page.locator("#first")).to_be_visible()
 
-        held = []
-        slow.page.route("**/ban-lam-viec/DD/hoi-nghi/**", lambda route: held.append(route))
+        slow.page.route("**/ban-lam-viec/DD/hoi-nghi/**", lambda route: None)
         for group in chair.step.get_by_role("button", name="Tất cả tán thành Đơn vị CC").all():
             chair.press(group)
         chair.signs("Ký ý kiến giơ tay")

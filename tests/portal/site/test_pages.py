@@ -329,7 +329,9 @@ async def test_a_reason_that_looks_like_a_day_breaks_no_page(
     assert page.status_code == 200
     for reason in reasons[:2]:
         assert reason in page.text
-    assert "<script" not in page.text
+    assert re.findall(r"<script[^>]*>", page.text) == [
+        '<script type="module" src="/ban-lam-viec/tep/events_page.js">'
+    ]
     assert Page.read(page.text).faults == []
 
 
