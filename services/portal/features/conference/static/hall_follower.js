@@ -99,7 +99,7 @@ export class HallFollower {
     if (part === null || part.position <= Number(own.position)) return;
     if ("followsAll" in own) {
       // Whoever presides or records has lists and forms that each vote changes, and her own choice of stage.
-      this.#schedule(this.#fetchedAt + YIELD_MS - Date.now());
+      this.#schedule(Math.max(0, this.#fetchedAt + YIELD_MS - Date.now()));
       return;
     }
     const isAhead = part.phase !== own.phase;
