@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 from services.tools.scenarios.format import read_scenario
 from tests.deploy.door_key import prove_door_key
 from tests.deploy.first_event import prove_first_event
+from tests.deploy.first_hour import prove_first_hour
 from tests.deploy.fresh_clone import prove_fresh_clone
 from tests.deploy.from_serve import prove_from_serve
 from tests.deploy.large_uploads import prove_large_uploads
@@ -42,6 +43,7 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
     "recoveries": partial(prove_recoveries, release="2a5b6284"),
     "named-faults": prove_named_faults,
+    "first-hour": prove_first_hour,
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,
     "not-root": prove_not_root,

@@ -249,6 +249,14 @@ class Stack:
         }
 
 
+def containers_of(project: str) -> set[str]:
+    """Return the name, ID, state and start time of each of a project's containers."""
+    label = f"label=com.docker.compose.project={project}"
+    fields = "--format={{.Name}} {{.Id}} {{.State.Status}} {{.State.StartedAt}}"
+    ids = run("docker", "ps", "--all", "--quiet", "--filter", label).split()
+    return {run("docker", "inspect", fields, container) for container in ids}
+
+
 def get(url: str, **options: Any) -> httpx.Response:
     """Request a page with enough time for a first request on a busy machine, which compiles the templates."""
     return httpx.get(url, timeout=RESPONSE_SECONDS, **options)
