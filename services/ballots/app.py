@@ -26,7 +26,8 @@ def add_subscribers(
     """Register the subscribers on *broker*. They write the decisions of ``JUDGE`` to *event_log*."""
     streams = Names(settings.partition)
     service = DecidingService(JUDGE, event_log, settings)
-    # In place of a consumer group, these routers' InOrderMiddleware keeps the order, retries and halts.
+    # There is no consumer group. Each router's middleware resumes after its reader's position, repeats a batch
+    # after a passing error such as a lost connection, and halts the subscriber after any other.
     inbox = OrderedRouter(service.inbox_reader)
     log = OrderedRouter(service.log_reader)
 
@@ -34,8 +35,8 @@ def add_subscribers(
         stream=StreamSub(streams.inbox("ballots"), max_records=500, **BATCHES), decoder=decode_inbox
     )
     async def decide_events(batch: InboxBatch) -> None:
-        """Record or refuse each event that the door admitted, and append the decisions to the log."""
-        # Not a FastStream publisher: the append is a Lua script, which also stores the inbox's position.
+        """Record or refuse each event that the door (ingestion) admitted, and append the decisions to the log."""
+        # Not a FastStream publisher: the append is a Lua script, which also stores the receipts and the inbox's position.
         await service.decide_and_append(batch)
 
     @log.subscriber(
@@ -43,6 +44,7 @@ def add_subscribers(
     )
     async def follow_log(position: int) -> None:
         """Read what the other services have appended, such as the year's ranking."""
+        # Only a notification that the log has reached position: the service reads the entries itself.
         await service.catch_up(position)
 
     broker.include_routers(inbox, log)

@@ -35,8 +35,10 @@ def add_subscriber(
     """Register the subscriber on ``redis.broker``. It writes no stream, only the read models in *engine*."""
     projector = Projector(engine)
     spans = redis.tracer_for_step("project")
+    # An entry's stream id is "<position>-0".
     reader = OrderedReader(lambda: f"{projector.position}-0", gather=GATHER_SECONDS)
-    # In place of a consumer group, this router's InOrderMiddleware keeps the order, retries and halts.
+    # There is no consumer group. The router's middleware resumes after the reader's position, repeats a batch
+    # after a passing error such as a lost connection, and halts the subscriber after any other.
     log = OrderedRouter(reader)
 
     @log.subscriber(
@@ -51,6 +53,7 @@ def add_subscriber(
                 await asyncio.to_thread(projector.apply, entries)
 
     redis.broker.include_router(log)
+    # At start-up, the component reads from the archive what Redis no longer holds.
     return ProjectorComponent(projector, reader, redis.log, engine, archive_dir, metrics)
 
 
