@@ -69,7 +69,8 @@ class Phone:
         if (link or 'class="hand-grid"' in html) and not self.has_button.done():
             self.vote_link = link and unescape(link[1])
             self.has_button.set_result(time.monotonic())
-        if _RESULT in html and not self.has_result.done():
+        # Until the button, the stage still has the result of the ballot before.
+        if _RESULT in html and self.has_button.done() and not self.has_result.done():
             self.has_result.set_result(time.monotonic())
 
     async def open_voting_page(self):

@@ -19,6 +19,7 @@ from tests.portal.screenshots import CYCLE, DESK, is_event, open_page
 from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.table_files import rows_of, xlsx
 from tests.support.paths import SEED
+from thidua.contracts import SERVICES
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -51,6 +52,7 @@ PICTURES_BEFORE: Final = {
         "scores-en": Picture("LCH", f"/en{_YEAR}/diem", 1366, 760),
     },
     ("LSN", "vote-cast", "2020-11"): {
+        "events-en": Picture("LCH", "/en/su-kien", 1200, 1000),
         "hall": Picture("LCH", _HALL, 1280, 820),
         "hall-en": Picture("LCH", f"/en{_HALL}", 1280, 820),
         "hall-phone": Picture("LCA", f"{DESK}/LCA/hoi-nghi/{CYCLE}", 360, 660),
@@ -68,6 +70,7 @@ PICTURES_BEFORE: Final = {
     },
 }
 """The pictures to take before a publisher's event of a type in a month."""
+_SETTLE_MS: Final = 1500
 _IMPORTED: Final = (
     "Cụm | Đơn vị\nCụm Tây Nguyên | Sở VHTTDL Kon Tum\n^ | Sở VHTTDL Gia Lai\n^ | Sở VHTTDL Đắk Lắk"
 )
@@ -82,12 +85,26 @@ def show(desk: PlayedDesk, page: Page, picture: Picture) -> None:
         Seated(desk, page, picture.signer).sits_at(f"{DESK}/{picture.signer}")
     # An earlier picture's draft would show in this one.
     page.evaluate("localStorage.clear()")
-    page.goto(desk.url(picture.path), wait_until="networkidle")
+    page.goto(desk.url(picture.path), wait_until="load")
+    # A page that follows the log always has a request waiting, so the network never falls idle.
+    page.wait_for_timeout(_SETTLE_MS)
     if picture.summary:
         page.locator("[name$=tom-tat]").fill(picture.summary)
         page.get_by_role("checkbox").check()
         page.locator("#sign:enabled").wait_for()
         page.evaluate("document.activeElement.blur(); scrollTo(0, 0)")
+
+
+def status_of(desk: PlayedDesk) -> dict[str, object]:
+    """Return what a door would report. This site has none, and judges, seals and projects each event at once."""
+    position = len(desk.door.raw)
+    followed = dict.fromkeys((*SERVICES, "projector", "archive"), position)
+    return {
+        "position": position,
+        "gate": "open",
+        "followed": followed,
+        "inboxes": dict.fromkeys(SERVICES, 0),
+    }
 
 
 def play_until(desk: PlayedDesk, publisher: str, word: str, month: str) -> None:
@@ -107,6 +124,7 @@ def main() -> None:
         PlayedDesk(Path(data), read_scenario(SEED), is_event("report-submitted")) as desk,
     ):
         page = open_page(playwright)
+        page.route("**/v1/status", lambda route: route.fulfill(json=status_of(desk)))
         for moment, pictures in PICTURES_BEFORE.items():
             play_until(desk, *moment)
             for name, picture in pictures.items():

@@ -104,7 +104,7 @@ def summarise_entries(entries: Sequence[Entry], language: Language) -> str:
         events = ", ".join(f"{counts[kind]} × {kind.name}" for kind in kinds)
         clauses.append(f"{service} {verb} {events}")
     if others := len(entries) - sum(counts[kind] for kind in named):
-        clauses.append(language.choose(f"{others} mục khác", f"{others} more"))
+        clauses.append(language.choose(f"{others} mục khác", f"other entries: {others}"))
     day = local_day(from_ms(entries[-1].rx_ms))
     return f"{language.choose(f'{day:%d/%m/%Y}', day.isoformat())}  {'; '.join(clauses)}"
 

@@ -104,7 +104,7 @@ def refused_events(
 ) -> list[RefusedEvent]:
     """Return the most recent refused events, newest first, optionally only those of a *subject*, a sending *unit* or some *types*."""
     given = {"subject": subject, "source": unit and f"/units/{unit}", "type": types}
-    filters = {name: value for name, value in given.items() if value is not None}
+    filters: dict[str, Any] = {name: value for name, value in given.items() if value is not None}
     rows = read.newest_rows(refusals, "position", most=most, before=before, **filters)
     terms = {
         row_subject: _terminology_for_subject(read, row_subject)

@@ -45,7 +45,9 @@ class EntryPage:
 
     @property
     def buttons(self):
-        return [int(at) for at in re.findall(r'value="(\d+)"', self.part("ket-qua", "form"))]
+        return [
+            int(at) for at in re.findall(r'"as_of"\s+value="(\d+)"', self.part("ket-qua", "form"))
+        ]
 
     @property
     def event(self):
@@ -136,11 +138,17 @@ async def test_the_buttons_show_the_year_without_and_with_the_entry(desk):
     async with desk.visitor() as client:
         position = first_of(await read_feed(client), "chair-elected")["position"]
         page = await open_entry(client, position)
-        action = re.search(r'action="(.+?)"', page.part("ket-qua", "form"))[1]
-        before, after = [await client.get(action, params={"as_of": at}) for at in page.buttons]
+        form = page.part("ket-qua", "form")
+        action = re.search(r'action="(.+?)"', form)[1]
+        hidden = dict(re.findall(r'type="hidden"\s+name="(\w+)"\s+value="(.+?)"', form))
+        before, after = [
+            await client.get(action, params=hidden | {"as_of": at}) for at in page.buttons
+        ]
     assert page.buttons == [position - 1, position]
+    assert hidden == {"cum": "BVHTTDL/BGPB", "nam": "2020"}
     assert f"/su-kien/{position}?" not in before.text
     assert f"/su-kien/{position}?" in after.text
+    assert "Top of the ranking" in before.text
     assert not [link for link in Page.read(page.html).links if "as_of" in link]
 
 

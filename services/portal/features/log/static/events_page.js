@@ -1,7 +1,7 @@
 /** The newest page of the list of events follows the log, without moving the reader's focus or her place on the page. */
 
 import { follow } from "./following.js";
-import { followStatus } from "./services_diagram.js";
+import { followStatus, showListed } from "./services_diagram.js";
 
 const controls = document.getElementById("following");
 const pauseButton = document.getElementById("pause");
@@ -84,6 +84,7 @@ function showPending() {
     list.hidden = rows.length === 0;
     document.getElementById("no-events").hidden = !list.hidden;
     correctFooter(position);
+    showListed(position);
   });
 }
 

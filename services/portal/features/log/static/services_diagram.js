@@ -7,11 +7,23 @@ const EVERY_MS = 4000;
 const STATUS_SECONDS = 10;
 const diagram = document.getElementById("flow");
 const numbers = new Intl.NumberFormat(document.documentElement.lang);
+const LISTED_FIGURES = '[data-log], [data-followed="projector"]';
+/** The last status's values of those figures. A status comes only every few seconds, but the list at once. */
+const reported = new Map();
+let listed = 0;
 
 function setFigure(figure, value) {
   let text = "–";
   if (value !== undefined) text = numbers.format(value);
   figure.querySelector("b").textContent = text;
+}
+
+/** Note that the list shows the log up to `position`, which proves that the log and reporting have reached it. */
+export function showListed(position) {
+  listed = position;
+  for (const figure of diagram.querySelectorAll(LISTED_FIGURES)) {
+    setFigure(figure, Math.max(listed, reported.get(figure) ?? 0));
+  }
 }
 
 function showStatus(status) {
@@ -26,7 +38,9 @@ function showStatus(status) {
   for (const figure of diagram.querySelectorAll("[data-followed]")) {
     setFigure(figure, status.followed[figure.dataset.followed]);
   }
-  setFigure(diagram.querySelector("[data-log]"), status.position);
+  reported.set(diagram.querySelector("[data-log]"), status.position);
+  reported.set(diagram.querySelector('[data-followed="projector"]'), status.followed.projector);
+  showListed(listed);
   document.getElementById("gate-closed").hidden = status.gate === "open";
 }
 
