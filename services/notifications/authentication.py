@@ -9,7 +9,8 @@ from services.access.readers import AccessDenial, check_client_token
 from services.access.statements import check_request, check_statement
 from services.notifications.rules import code_of
 from services.reporting.projections.keys.keys import keys
-from services.reporting.projections.registry.units import authorities, units
+from services.reporting.projections.registry.unit_queries import units_ended_by
+from services.reporting.projections.registry.units import authorities
 from thidua.client.evidence import RequestStatement, heard
 from thidua.clock import local_day
 from thidua.deciding.registry import Key
@@ -80,7 +81,8 @@ def authenticate(
 
 def _check_unit_exists(read: ReadSnapshot, key: Key, log_time: datetime) -> AccessDenial | None:
     code = code_of(key.owner)
-    unit = read.first(units, unit=code) if key.owner.startswith("/units/") else None
-    if unit and unit["ended"] and unit["ended"] <= local_day(log_time).isoformat():
-        return AccessDenial(Code.UNIT_ENDED, {"given": code, "date": unit["ended"]})
+    if not key.owner.startswith("/units/"):
+        return None
+    if ended := units_ended_by(read, local_day(log_time), code):
+        return AccessDenial(Code.UNIT_ENDED, {"given": code, "date": ended[code]})
     return None

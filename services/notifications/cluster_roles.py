@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.registry.members import list_clusters_of_unit
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.registry.units import memberships
 from services.reporting.projections.year.audiences import list_active_members
 from services.reporting.projections.year.cycles import Cycle, all_cycles, cycles
 from thidua.clock import local_day, parse_instant
@@ -81,7 +81,7 @@ def managed_owners(read: ReadSnapshot, code: str, now: datetime) -> list[str]:
     The others are units that have no signing key and that *code* looks after, as a cluster officer or by
     entering events on their behalf.
     """
-    clusters = {(row["authority"], row["cluster"]) for row in read.rows(memberships, unit=code)}
+    clusters = list_clusters_of_unit(read, code)
     units = {
         unit
         for cycle in running_cycles(read)

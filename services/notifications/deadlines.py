@@ -22,7 +22,7 @@ from services.reporting.projections.registry.members import read_registry
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.scores import teams
+from services.reporting.projections.scoring.score_queries import list_cross_check_teams
 from services.reporting.projections.year.audiences import list_active_members
 from services.reporting.projections.year.board import read_progress_board, read_progress_boards
 from thidua.clock import LOCAL, local_day
@@ -119,7 +119,7 @@ def _responsible_units(
     if step.step == "cross-check":
         # A team may also have units that never belonged to the cluster.
         former = set(members_since(registry, Frame(cycle), date.min)).difference(members)
-        for team in read.rows(teams, cycle=cycle):
+        for team in list_cross_check_teams(read, cycle):
             if set(team["checks"]) & set(step.units):
                 yield from set(team["members"]) - former
     elif step.step == "dossier":

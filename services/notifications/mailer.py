@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from services.notifications.deadlines import is_digest_due, write_digests
 from services.notifications.news import ready_subjects, write_news
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.registry.units import units
+from services.reporting.projections.registry.unit_queries import units_ended_by
 from services.reporting.snapshot import read_snapshot
 from thidua.clock import local_day
 
@@ -49,9 +49,7 @@ class Mailer:
     def ended_units(self, now: datetime) -> set[str]:
         """Return the units that have been dissolved, merged or split by now. Whoever reads their mail is no longer a member."""
         with read_snapshot(self.source.engine) as read:
-            today = local_day(self.log_time(read, now)).isoformat()
-            ends = read.values(units, "unit", "ended")
-        return {unit for unit, ended in ends if ended and ended <= today}
+            return set(units_ended_by(read, local_day(self.log_time(read, now))))
 
     def write_due_mails(self, now: datetime) -> None:
         """Queue the mails about events that have been held back long enough, and today's deadline mails if they are due."""

@@ -2,48 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal, NamedTuple, Protocol
+from typing import TYPE_CHECKING
 
+from services.reporting.outdated_marks import FiledPaper
 from services.reporting.projections.conference.conferences import cluster_reports, conferences
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.voting.rechecks import first_entries
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.projections.voting.outdated import OutdatedResult
+    from services.reporting.outdated_marks import OutdatedResult
     from services.reporting.snapshot import ReadSnapshot
-
-
-class FiledPaper(NamedTuple):
-    """A paper in force. Its latest entry is at ``position``, and its file was attached at ``filed_at``."""
-
-    kind: Literal["minutes", "cluster-report"]
-    name: str | None
-    position: int
-    filed_at: int
-
-
-class PaperComparison(Protocol):
-    """The comparison of filed papers with their present text. It needs the archive and the portal's documents."""
-
-    def outdated(self, read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
-        """Return the filed papers whose text has changed."""
-
-    def outdated_by(
-        self, read: ReadSnapshot, cycle: str, planned: Sequence[ProjectedEntry]
-    ) -> list[OutdatedResult]:
-        """Return the filed papers whose text the *planned* entries would change."""
-
-    def changed_before_filing(
-        self,
-        read: ReadSnapshot,
-        cycle: str,
-        papers: Sequence[FiledPaper],
-        planned: Sequence[ProjectedEntry],
-    ) -> list[OutdatedResult]:
-        """Return what the *planned* entries change in the drafts of *papers* that are filed after them."""
 
 
 def list_filed_papers(read: ReadSnapshot, cycle: str) -> list[FiledPaper]:

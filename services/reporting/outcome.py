@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.reporting.projections.voting.outdated import OutdatedResult
+    from services.reporting.outdated_marks import OutdatedResult
 
 
 def read_cycle_outcome(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import contextmanager
 from functools import lru_cache
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar, cast
 
 from sqlalchemy import Table, bindparam, func, select
 
@@ -19,11 +19,12 @@ from services.reporting.withholding import TextMask, maskable_columns
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from sqlalchemy import ColumnElement, Connection, CursorResult, Engine, Select
 
-    from services.reporting.filed_papers import PaperComparison
+    from services.reporting.outdated_marks import FiledPaper, OutdatedResult
+    from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row
 
 T = TypeVar("T")
@@ -34,6 +35,27 @@ class NoReadModelsError(RetryError):
 
     def __init__(self) -> None:
         super().__init__("no read model was built yet")
+
+
+class PaperComparison(Protocol):
+    """The comparison of filed papers with their present text. It needs the archive and the portal's documents."""
+
+    def outdated(self, read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
+        """Return the filed papers whose text has changed."""
+
+    def outdated_by(
+        self, read: ReadSnapshot, cycle: str, planned: Sequence[ProjectedEntry]
+    ) -> list[OutdatedResult]:
+        """Return the filed papers whose text the *planned* entries would change."""
+
+    def changed_before_filing(
+        self,
+        read: ReadSnapshot,
+        cycle: str,
+        papers: Sequence[FiledPaper],
+        planned: Sequence[ProjectedEntry],
+    ) -> list[OutdatedResult]:
+        """Return what the *planned* entries change in the drafts of *papers* that are filed after them."""
 
 
 class ReadSnapshot:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from datetime import date
 from decimal import Decimal
 
+from services.reporting.projections.reports.report_queries import list_reports
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import list_reports, read_unit_scores
+from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.snapshot import read_snapshot
 from tests.reporting.entries import CYCLE, MINISTRY
 from tests.reporting.story_models import contents, log_of

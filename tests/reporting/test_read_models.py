@@ -21,6 +21,7 @@ from services.reporting.projections.officers.officers import officers_by_year, r
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.members import list_cluster_members
 from services.reporting.projections.registry.unit_queries import find_unit, get_name_lookup
+from services.reporting.projections.reports.report_queries import list_reports
 from services.reporting.projections.rulebook.rules import (
     find_general_regulation,
     find_rulebook,
@@ -29,7 +30,6 @@ from services.reporting.projections.rulebook.rules import (
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import (
     list_evidence_files,
-    list_reports,
     read_unit_scores,
 )
 from services.reporting.projections.voting.ballot_queries import ballot_details, list_ballots

@@ -8,8 +8,8 @@ from pydantic import BaseModel, Field
 
 from services.access.openapi import declare_access_header
 from services.portal.core.rendering.errors import PROBLEM
+from services.reporting.outdated_marks import OutdatedResult
 from services.reporting.projections.recording.records import Record
-from services.reporting.projections.voting.outdated import OutdatedResult
 
 if TYPE_CHECKING:
     from fastapi import FastAPI

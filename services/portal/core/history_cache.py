@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.archive.store import SealedLog
-    from services.reporting.filed_papers import PaperComparison
+    from services.reporting.snapshot import PaperComparison
 
 MAX_CACHED: Final = 4
 MAX_REBUILT_ENTRIES: Final = 100_000

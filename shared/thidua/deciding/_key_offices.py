@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, Protocol
 
 from thidua.contracts import units as u
 from thidua.deciding._same_name import is_same_name
@@ -52,22 +52,51 @@ def _inheriting_key(
 
 def units_of_office(registry: Registry, codes: Iterable[str], kid: str = "") -> list[str]:
     """Return those of the units *codes* that are the office which keeps the records with the authority's key *kid*."""
-    if unit := registry.key_offices.get(kid):
-        return [unit] if unit in codes else []
-    if not registry.offices:
+    office = None
+    if registry.offices:
+        office = registry.offices[-1]
+
+    def spellings(code: str) -> list[str]:
+        if code not in registry.units:
+            return []
+        names = registry.units[code].names
+        return [text for name in names for text in (name.name_vi, name.short_vi)]
+
+    return match_office(codes, registry.key_offices.get(kid), office, spellings)
+
+
+class NamedOffice(Protocol):
+    """An authority's recording office: its name, and its unit if that was stated."""
+
+    @property
+    def name_vi(self) -> str: ...
+
+    @property
+    def unit(self) -> str | None: ...
+
+
+def match_office(
+    codes: Iterable[str],
+    holder: str | None,
+    office: NamedOffice | None,
+    spellings: Callable[[str], Iterable[str]],
+) -> list[str]:
+    """
+    Return those of the units *codes* that are the office which records with a key.
+
+    That is the key's *holder* if it has one, and otherwise the authority's recording *office*. An office whose unit
+    was not stated is recognised by its name, among all *spellings* that a unit's name has had.
+    """
+    if holder:
+        return sorted({holder}.intersection(codes))
+    if office is None:
         return []
-    office = registry.offices[-1]
     if office.unit is not None:
-        return [office.unit] if office.unit in codes else []
+        return sorted({office.unit}.intersection(codes))
     return sorted(
         code
         for code in codes
-        if code in registry.units
-        and any(
-            is_same_name(office.name_vi, text)
-            for name in registry.units[code].names
-            for text in (name.name_vi, name.short_vi)
-        )
+        if any(is_same_name(office.name_vi, text) for text in spellings(code))
     )
 
 

@@ -27,8 +27,7 @@ from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.year_kinds import event_year_kinds
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import read_unit_scores
-from services.reporting.projections.scoring.scores import protests
+from services.reporting.projections.scoring.score_queries import find_protest, read_unit_scores
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.ties import read_ties_by_ballot
 from thidua.clock import local_day
@@ -408,7 +407,7 @@ class DisplayNames:
             case ScoreProtestedV3(unit=unit, criterion=criterion):
                 return unit, criterion
             case ProtestResolvedV2(unit=unit, protest=name):
-                row = self._read.first(protests, cycle=self.cycle, unit=unit, protest=name)
+                row = find_protest(self._read, self.cycle, unit, name)
                 return (unit, row["criterion"]) if row and row["criterion"] else None
             case _:
                 return None

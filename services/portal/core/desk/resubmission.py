@@ -5,9 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.projections.reports.report_queries import find_report
-from services.reporting.projections.scoring.scores import sheets
-from services.reporting.projections.voting.ballot_queries import ballot_details
-from services.reporting.projections.voting.ballots import votes
+from services.reporting.projections.scoring.score_queries import find_self_score_sheet
+from services.reporting.projections.voting.ballot_queries import ballot_details, find_recorded_hands
 from thidua.contracts.ballots import HandsRecorded
 from thidua.contracts.units import ReportSubmittedV3, ScoreSheetSubmittedV3
 
@@ -28,12 +27,11 @@ def position_of_replaced_submission(read: ReadSnapshot, task: Task) -> int | Non
     row: Any = None
     match task.offer.data:
         case ScoreSheetSubmittedV3(unit=unit):
-            row = read.first(sheets, cycle=task.offer.subject, unit=unit)
+            row = find_self_score_sheet(read, task.offer.subject, unit)
         case ReportSubmittedV3(unit=unit, kind=kind):
             row = find_report(read, task.offer.subject, unit, kind)
         case HandsRecorded(ballot=ballot):
-            rows = read.rows(votes, cycle=task.offer.subject, ballot=ballot, kind="hands")
-            row = rows[0] if rows else None
+            row = find_recorded_hands(read, task.offer.subject, ballot)
         case _:
             pass
     return row["position"] if row else None

@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.portal.core.forms.event_fields import cited_files, describe_event, document_kind
 from services.reporting.name_order import name_key
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.reports.period_reports import period_reports
-from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.reports.report_queries import (
+    reports_of_all_periods,
+)
 from thidua.contracts import CONTRACTS
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import REMEDIES, Remedy
@@ -66,11 +67,7 @@ def current_reports(
     live: LiveLedger, read: ReadSnapshot, formatter: Formatter, cycle: str, unit: str | None = None
 ) -> list[Submission]:
     """Return the reports in force of a cycle or of one *unit* in it, sorted by the unit's name and then by arrival."""
-    rows = [
-        *submitted_reports(read, cycle),
-        *read.rows(period_reports, cycle=cycle),
-    ]
-    rows = [row for row in rows if unit in {None, row["unit"]}]
+    rows = reports_of_all_periods(read, cycle, unit)
     rows.sort(key=lambda row: (name_key(formatter.name(row["unit"])), row["rx"]))
     by_position = {row["position"]: row for row in rows}
     found = []

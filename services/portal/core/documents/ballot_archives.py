@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 from sqlalchemy import select
 
 from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.secret_ballots.secret_ballots import secret_votes
+from services.reporting.projections.secret_ballots.secret_queries import list_secret_vote_positions
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import wire_names
@@ -111,7 +111,7 @@ class BallotArchiveCache:
 
 def _ballot_entry_positions(read: ReadSnapshot, cycle: str, ballot: str) -> list[int]:
     """Return the log positions of the cycle's secret-ballot events and of this ballot's votes."""
-    votes = [row["position"] for row in read.rows(secret_votes, cycle=cycle, ballot=ballot)]
+    votes = list_secret_vote_positions(read, cycle, ballot)
     if not votes:
         return []
     table = read.table(timeline)

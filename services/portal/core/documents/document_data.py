@@ -26,7 +26,7 @@ from services.reporting.projections.rulebook.rules import cycle_regulation, find
 from services.reporting.projections.scoring.ranking import (
     Ranking,
     find_ranking,
-    rankings,
+    ranking_history,
     rulebook_of_ranking,
 )
 from services.reporting.projections.voting.ballot_queries import list_nominations
@@ -219,7 +219,7 @@ class DocumentData:
     @cached_property
     def ranking(self) -> Ranking | None:
         """The ranking to print: the last one that was approved or reported to the authority, or else the latest."""
-        rows = self.read.rows(rankings, cycle=self.cycle)
+        rows = ranking_history(self.read, self.cycle)
         versions = [row["version"] for row in rows if row["approved"]]
         if report := cluster_report(self.read, self.cycle):
             versions.append(report["ranking"])

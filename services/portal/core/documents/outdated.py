@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import Paragraph
 from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.scoring.ranking import rankings
-from services.reporting.projections.voting.ballots import ballots
+from services.reporting.projections.scoring.ranking import ranking_history
+from services.reporting.projections.voting.ballot_queries import find_ballot_summary
 from services.reporting.projections.voting.outdated import outdated_results
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.voting.outdated import OutdatedResult
+    from services.reporting.outdated_marks import OutdatedResult
 
 
 def outdated_warnings(data: DocumentData, kinds: Collection[str]) -> list[Paragraph]:
@@ -47,7 +47,7 @@ def _is_about_another(data: DocumentData, result: OutdatedResult) -> bool:
     if result.unit is not None:
         return data.about in data.units and data.about != result.unit
     if result.kind == "ballot" and result.name != data.about:
-        ballot = data.read.first(ballots, cycle=data.cycle, ballot=result.name)
+        ballot = find_ballot_summary(data.read, data.cycle, result.name)
         # An annulled vote is printed as annulled.
         return ballot is None or ballot["conference"] != data.about or result.cause == "annulment"
     if result.kind == "approval" and (
@@ -61,7 +61,7 @@ def _reason(data: DocumentData, result: OutdatedResult) -> str:
     cause = data.formatter.label("outdated cause", result.cause)
     if result.cause not in {"ranking", "reopened"}:
         return cause
-    versions = data.read.rows(rankings, cycle=data.cycle)
+    versions = ranking_history(data.read, data.cycle)
     given = [
         row["change_reason"] for row in versions if 0 < (row["changed_at"] or 0) <= result.since
     ]

@@ -63,10 +63,10 @@ if TYPE_CHECKING:
     from pydantic import BaseModel
 
     from services.portal.core.rendering.fragments import Fragment, Part
+    from services.reporting.outdated_marks import OutdatedResult
     from services.reporting.progress import PendingStep
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
-    from services.reporting.projections.voting.outdated import OutdatedResult
     from services.reporting.snapshot import ReadSnapshot
 
 NOTHING: Final = "–"

@@ -19,8 +19,8 @@ from services.reporting.projections.awards.statistics import (
     compare_years,
 )
 from services.reporting.projections.honours import honour_decisions
-from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.registry.units import authorities, units
+from services.reporting.projections.registry.unit_queries import get_name_lookup, is_registered_unit
+from services.reporting.projections.registry.units import authorities
 from services.reporting.projections.registry.year_kinds import staff_year, year_kinds_under
 from thidua.words._years import YearKind, joint_name, joint_span
 
@@ -44,9 +44,8 @@ def _pages(site: Site, language: str) -> APIRouter:
         page: PageNumber = 1,
     ) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
-            if office:
-                known = read.first(units, unit=office) or read.first(authorities, authority=office)
-                require_found(known, office)
+            if office and not is_registered_unit(read, office):
+                require_found(read.first(authorities, authority=office), office)
             counts = award_counts(read)
             chosen = [one for one in counts if office in ("", one.office, one.authority)]
             year = year or max((one.year for one in chosen), default=0)

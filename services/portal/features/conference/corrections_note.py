@@ -40,7 +40,7 @@ from services.reporting.projections.log.corrections import (
 )
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
-from services.reporting.projections.scoring.ranking import rankings
+from services.reporting.projections.scoring.ranking import ranking_history
 from services.reporting.projections.typing_errors import list_typing_errors, typing_error_positions
 
 if TYPE_CHECKING:
@@ -179,7 +179,7 @@ def _compare_versions(
     versions, ranked = {}, {}
     for stop, then in data_at_positions(data, (*starts, last, *chain(*mistyped))):
         versions[stop] = read_statements(then, conference_minutes(then))
-        ranked[stop] = len(then.read.rows(rankings, cycle=data.cycle))
+        ranked[stop] = len(ranking_history(then.read, data.cycle))
     before = versions[starts[0]]
     waiting: list[Replacement] = []
     for cause, (start, end) in zip(causes, pairwise((*starts, last)), strict=True):

@@ -20,7 +20,7 @@ from services.portal.core.documents.signatures import chair_signature_blocks
 from services.portal.core.documents.subjects import without_duplicates
 from services.portal.features.conference.slips import read_slips
 from services.reporting.projections.conference.conferences import conferences, list_conferences
-from services.reporting.projections.voting.ballots import ballots
+from services.reporting.projections.voting.ballot_queries import ballot_summaries
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
@@ -120,7 +120,7 @@ def convened_conferences(data: DocumentData) -> list[str]:
 
 def questions_with_slip(data: DocumentData) -> list[str]:
     """Return the titles and offices that have a vote, and either a nomination or a ballot on paper."""
-    on_paper = data.read.rows(ballots, cycle=data.cycle, mode="paper")
+    on_paper = [row for row in ballot_summaries(data.read, data.cycle) if row["mode"] == "paper"]
     named = without_duplicates(row["about"] for row in (*data.nominations, *on_paper))
     if not named:
         return []

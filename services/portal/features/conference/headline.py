@@ -9,10 +9,12 @@ from services.portal.features.conference.steps.next_year import offices_awaited_
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.pledge.pledges import drafts, signatures
-from services.reporting.projections.secret_ballots.secret_ballots import credentials, elections
-from services.reporting.projections.voting.ballots import ballots
-from services.reporting.projections.voting.outdated import annulments
-from services.reporting.projections.voting.ties import ties
+from services.reporting.projections.secret_ballots.secret_queries import (
+    questions_registered_for_since,
+)
+from services.reporting.projections.voting.ballot_queries import has_ballot_since
+from services.reporting.projections.voting.outdated import has_annulled_result_since
+from services.reporting.projections.voting.ties import read_ties_by_ballot
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
@@ -58,17 +60,14 @@ def read_announcement(read: ReadSnapshot, cycle: str, view: ConferenceView) -> A
     result = max(_results(read, cycle, view), key=lambda one: one.position, default=None)
     if result is None:
         return None
-    beginnings = (
-        *read.values(conferences, "opened_at", cycle=cycle),
-        *read.values(ballots, "position", cycle=cycle),
-        *read.values(elections, "position", cycle=cycle),
-        *read.values(annulments, "decided_at", cycle=cycle),
-    )
-    if any(position and position > result.position for (position,) in beginnings):
+    openings = read.values(conferences, "opened_at", cycle=cycle)
+    if any(position and position > result.position for (position,) in openings):
         return None
-    questions = dict(read.values(elections, "ballot", "about", cycle=cycle))
-    registrations = read.values(credentials, "ballot", "position", cycle=cycle)
-    items = {questions[ballot] for ballot, position in registrations if position > result.position}
+    if has_ballot_since(read, cycle, result.position):
+        return None
+    if has_annulled_result_since(read, cycle, result.position):
+        return None
+    items = questions_registered_for_since(read, cycle, result.position)
     for table in (drafts, signatures):
         acts = read.values(table, "position", cycle=next_year(cycle, view.year + 1))
         if any(position and position > result.position for (position,) in acts):
@@ -77,7 +76,7 @@ def read_announcement(read: ReadSnapshot, cycle: str, view: ConferenceView) -> A
 
 
 def _results(read: ReadSnapshot, cycle: str, view: ConferenceView) -> Iterator[Result]:
-    settled = dict(read.values(ties, "ballot", "decided_at", cycle=cycle))
+    settled = {ballot: tie.decided_at for ballot, tie in read_ties_by_ballot(read, cycle).items()}
     for matter in view.matters:
         for full in matter.ballots:
             if position := settled.get(full.ballot.ballot) or full.ballot.decided_at:

@@ -38,9 +38,11 @@ from services.reporting.projections.conference.conferences import conferences, l
 from services.reporting.projections.log.corrections import item_events
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.scoring.ranking import Ranking, find_ranking
-from services.reporting.projections.voting.ballot_queries import list_ballots
-from services.reporting.projections.voting.outdated import annulments
-from thidua.contracts.ballots import BallotOpened, ConferenceClosed
+from services.reporting.projections.voting.ballot_queries import (
+    list_ballots,
+)
+from services.reporting.projections.voting.outdated import list_ballot_annulments
+from thidua.contracts.ballots import ConferenceClosed
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
@@ -175,7 +177,7 @@ def _annulled_in_session(data: DocumentData) -> set[str]:
         # The hall never saw a mistake that was made in copying its papers.
         return set()
     end = written_at(data) or sys.maxsize
-    rows = data.read.rows(annulments, cycle=data.cycle, kind=BallotOpened.word())
+    rows = list_ballot_annulments(data.read, data.cycle)
     return {row["ballot"] for row in rows if row["position"] < end}
 
 

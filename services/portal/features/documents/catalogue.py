@@ -29,8 +29,6 @@ from services.reporting.projections.commendations import commendations
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.inspections import inspections
 from services.reporting.projections.pledge.pledges import launches
-from services.reporting.projections.scoring.scores import reports as report_rows
-from services.reporting.projections.scoring.scores import sheets, teams
 from services.reporting.projections.year.cycles import steps
 
 if TYPE_CHECKING:
@@ -80,12 +78,12 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", launch.year_if_campaign_launched, launch.build_campaign_plan, sources=recorded.position_reader_for_table(launches)),
         DocumentKind("dang-ky", "Bản đăng ký thi đua", "Registration", launch.registered_units, launch.build_registration_document, is_list=True, sources=recorded.position_reader_for_table(steps, about="unit", step="registration")),
         DocumentKind("giao-uoc", "Giao ước thi đua", "Pledge", launch.year_if_pledge_exists, launch.build_pledge_document, sources=recorded.pledge_response_log_positions, rests_on=("pledge",)),
-        DocumentKind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.current_and_former_members, reports.half_year_report, sources=recorded.position_reader_for_table(report_rows, about="unit", kind="half-year"), filled=reports.units_with_report_content("half-year")),
+        DocumentKind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.current_and_former_members, reports.half_year_report, sources=recorded.report_position_reader("half-year"), filled=reports.units_with_report_content("half-year")),
         DocumentKind("ke-hoach-kiem-tra-phong-trao", "Kế hoạch kiểm tra phong trào", "Plan of an inspection", inspection.inspection_codes, inspection.build_inspection_plan, sources=recorded.position_reader_for_table(inspections, "planned_at", about="inspection")),
         DocumentKind("bien-ban-kiem-tra-phong-trao", "Biên bản kiểm tra phong trào", "Minutes of an inspection", inspection.inspection_codes, inspection.build_inspection_minutes, sources=recorded.position_reader_for_table(inspections, "recorded_at", about="inspection")),
-        DocumentKind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.current_and_former_members, reports.yearly_report, sources=recorded.position_reader_for_table(report_rows, about="unit", kind="yearly"), filled=reports.units_with_report_content("yearly")),
-        DocumentKind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", scoring.units_with_scoring_table, scoring.self_score_sheet, is_list=True, sources=recorded.position_reader_for_table(sheets, about="unit")),
-        DocumentKind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", scoring.year_if_cross_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.position_reader_for_table(teams)),
+        DocumentKind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.current_and_former_members, reports.yearly_report, sources=recorded.report_position_reader("yearly"), filled=reports.units_with_report_content("yearly")),
+        DocumentKind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", scoring.units_with_scoring_table, scoring.self_score_sheet, is_list=True, sources=recorded.self_score_log_positions),
+        DocumentKind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", scoring.year_if_cross_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.cross_check_plan_log_positions),
         DocumentKind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", scoring.cross_checked_units, scoring.cross_check_minutes, is_list=True, sources=recorded.score_log_positions),
         DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", scoring.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions, rests_on=("ranking",)),
         DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions, rests_on=_YEAR_RESULTS),

@@ -27,7 +27,7 @@ from services.reporting.projections.rulebook.requirements import (
     missing_required_documents,
     required_documents,
 )
-from services.reporting.projections.scoring.scores import evidence
+from services.reporting.projections.scoring.score_queries import list_uploads_of_file
 from services.reporting.projections.takedowns import files_taken_down
 from thidua.contracts._subject import parse_subject
 
@@ -94,7 +94,7 @@ def uploaded_files(read: ReadSnapshot, cycle: str, unit: str) -> tuple[Attachmen
             files_taken_down, authority=parse_subject(cycle).authority, sha256=item["sha256"]
         ):
             continue
-        stored = read.rows(evidence, sha256=item["sha256"])
+        stored = list_uploads_of_file(read, item["sha256"])
         # The extension of the stored name is the file type that the evidence store detected.
         extensions = [row["name"].rpartition(".")[2] for row in stored if row["position"]]
         extension = extensions[0] if extensions and extensions[0].isalnum() else "bin"

@@ -17,9 +17,9 @@ from services.portal.core.documents.subjects import YEAR
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards.proposal_documents import build_award_proposal_letter
 from services.portal.features.conference.minutes import conference_minutes
-from services.reporting.filed_papers import FiledPaper, list_filed_papers
+from services.reporting.filed_papers import list_filed_papers
+from services.reporting.outdated_marks import FiledPaper, OutdatedResult, TextChange
 from services.reporting.projections.typing_errors import list_typing_errors
-from services.reporting.projections.voting.outdated import OutdatedResult, TextChange
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -28,8 +28,12 @@ from services.reporting.projections.recording.records import (
     find_recorders_for_unit,
     read_paper_records,
 )
+from services.reporting.projections.reports.report_queries import list_reports
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.scores import protests, reports, teams
+from services.reporting.projections.scoring.score_queries import (
+    list_cross_check_teams,
+    list_open_protests,
+)
 from services.reporting.projections.scoring.self_scores import SelfScore, read_self_scores
 from services.reporting.projections.year.board import reached_milestones, read_progress_board
 from services.reporting.projections.year.cycles import Cycle, find_cycle
@@ -404,8 +408,8 @@ class CycleView:
     @cached_property
     def file_counts(self) -> dict[int, int]:
         """The number of files attached to each unit's current report, keyed by the report's log position."""
-        rows = self.request.read.values(reports, "position", "evidence", cycle=self.cycle)
-        return {position: len(files or ()) for position, files in rows}
+        rows = list_reports(self.request.read, self.cycle)
+        return {row["position"]: len(row["evidence"] or ()) for row in rows}
 
     @cached_property
     def _self_scores(self) -> dict[str, SelfScore]:
@@ -426,7 +430,7 @@ class CycleView:
     @property
     def cross_check_teams(self) -> list[Row]:
         """The teams of units that check other units' scores."""
-        return self.request.read.rows(teams, cycle=self.cycle)
+        return list_cross_check_teams(self.request.read, self.cycle)
 
     @cached_property
     def cross_check_assignments(self) -> list[CrossCheckAssignment]:
@@ -445,8 +449,7 @@ class CycleView:
     @property
     def open_protests(self) -> list[Row]:
         """All units' protests against their scores that have not been answered yet."""
-        rows = self.request.read.rows(protests, cycle=self.cycle)
-        return [row for row in rows if row["outcome"] is None]
+        return list_open_protests(self.request.read, self.cycle)
 
     @cached_property
     def contestable_scores(self) -> list[ContestableScore]:

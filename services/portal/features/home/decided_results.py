@@ -13,7 +13,10 @@ from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.home.home_page import CLUSTERS_PER_PAGE, YearFilter
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.awards import awards
-from services.reporting.projections.scoring.ranking import find_ranking, rankings
+from services.reporting.projections.scoring.ranking import (
+    cycles_with_approved_ranking,
+    find_ranking,
+)
 from services.reporting.projections.voting.outdated import outdated_results
 from thidua.contracts._subject import parse_subject
 
@@ -62,7 +65,7 @@ def decided_results_page(site: Site, language: str) -> APIRouter:
 
 
 def _cycles_with_decisions(read: ReadSnapshot) -> list[str]:
-    ranked = {cycle for cycle, approved in read.values(rankings, "cycle", "approved") if approved}
+    ranked = cycles_with_approved_ranking(read)
     awarded = {cycle for (cycle,) in read.values(awards, "cycle", state={"decided"})}
     return sorted(ranked | awarded)
 

@@ -7,7 +7,9 @@ from typing import TYPE_CHECKING
 from services.reporting.authority_work import Chore
 from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.projections.officers.officers import (
+    list_elected_units,
+)
 from services.reporting.projections.recording.records import paper_records
 from services.reporting.projections.year.cycles import cycles
 from thidua.contracts import ballots as b
@@ -76,11 +78,9 @@ def _own_dossiers(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
 def _own_elections(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
     read = request.read
     registry = request.ledger.registry(request.code)
-    elected = (
-        row for year in years for row in read.rows(officer_steps, cycle=year, status="elected")
-    )
-    for row in elected:
-        frame = request.ledger.frame(row["cycle"])
+    elected = ((year, unit) for year in years for unit in list_elected_units(read, year))
+    for cycle, unit in elected:
+        frame = request.ledger.frame(cycle)
         rules = regulation_in_force(registry, frame) or regulation_in_force(
             registry, request.ledger.frame(frame.before)
         )
@@ -96,7 +96,7 @@ def _own_elections(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
         )
         positions = {position for (position,) in openings}
         if positions and positions == _signed_by_user(request, positions):
-            yield Chore(row["cycle"], "recognise", row["unit"])
+            yield Chore(cycle, "recognise", unit)
 
 
 def _signed_by_user(request: DeskRequest, positions: set[int]) -> set[int]:

@@ -16,10 +16,13 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.sealed_entries import count_founding_entries
 from services.portal.features.registry.routes import UNITS_PER_PAGE
 from services.reporting.projections.log.timeline import recorded_event_types, timeline_entries
+from services.reporting.projections.registry.members import list_units_ever_in_cluster
 from services.reporting.projections.registry.organisations import read_shared_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.registry.units import memberships
-from services.reporting.projections.registry.units import units as unit_table
+from services.reporting.projections.registry.unit_queries import (
+    count_units,
+    get_name_lookup,
+    unit_codes,
+)
 from services.reporting.projections.year.cycles import all_cycles
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts._subject import parse_subject
@@ -185,11 +188,12 @@ def _type_choices(read: ReadSnapshot, query: EventsQuery, language: str) -> list
 
 def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
     """Return the units to offer in the timeline's filter: the members of the selected cycle, or all units if there are few."""
+    codes: set[str] = set()
     if query.subject and parse_subject(query.subject).is_cycle:
         subject = parse_subject(query.subject)
-        rows = read.rows(memberships, authority=subject.authority, cluster=subject.cluster)
-    else:
-        rows = read.rows(unit_table) if read.count(unit_table) <= UNITS_PER_PAGE else []
-    return get_name_lookup(read).sort_by_name(
-        {row["unit"] for row in rows} | ({query.unit} if query.unit else set())
-    )
+        codes.update(list_units_ever_in_cluster(read, subject.authority, subject.cluster or ""))
+    elif count_units(read) <= UNITS_PER_PAGE:
+        codes.update(unit_codes(read))
+    if query.unit:
+        codes.add(query.unit)
+    return get_name_lookup(read).sort_by_name(codes)

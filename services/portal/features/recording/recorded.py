@@ -14,7 +14,11 @@ from services.portal.core.documents.document_data import DocumentData
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.recording.records import paper_records_at_positions
-from services.reporting.projections.scoring.scores import reports
+from services.reporting.projections.reports.report_queries import list_reports
+from services.reporting.projections.scoring.score_queries import (
+    find_self_score_sheet,
+    list_cross_check_teams,
+)
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.year.cycles import steps
 
@@ -88,6 +92,28 @@ def position_reader_for_table(
     return read_positions
 
 
+def report_position_reader(kind: str) -> Sources:
+    """Return a function that reads the log position of the report of *kind* by the document's unit."""
+
+    def read_positions(data: DocumentData) -> list[int | None]:
+        found = list_reports(data.read, data.cycle, data.about)
+        return [row["position"] for row in found if row["kind"] == kind]
+
+    return read_positions
+
+
+def self_score_log_positions(data: DocumentData) -> list[int | None]:
+    """Return the log position of the self-score sheet of the document's unit, if it has one."""
+    if sheet := find_self_score_sheet(data.read, data.cycle, data.about):
+        return [sheet["position"]]
+    return []
+
+
+def cross_check_plan_log_positions(data: DocumentData) -> list[int | None]:
+    """Return the log positions of the cross-check teams."""
+    return [team["position"] for team in list_cross_check_teams(data.read, data.cycle)]
+
+
 def score_log_positions(data: DocumentData) -> list[int | None]:
     """Return the log positions of the self-assessed and checked scores of the document's unit, or of all units if it has none."""
     found = data.read.rows(steps, cycle=data.cycle)
@@ -98,7 +124,14 @@ def score_log_positions(data: DocumentData) -> list[int | None]:
 
 def yearly_result_log_positions(data: DocumentData) -> list[int | None]:
     """Return the log positions of all yearly reports and scores."""
-    return [*position_reader_for_table(reports, kind="yearly")(data), *score_log_positions(data)]
+    return [
+        *(
+            row["position"]
+            for row in list_reports(data.read, data.cycle)
+            if row["kind"] == "yearly"
+        ),
+        *score_log_positions(data),
+    ]
 
 
 def pledge_response_log_positions(data: DocumentData) -> list[int | None]:

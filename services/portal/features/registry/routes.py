@@ -27,12 +27,12 @@ from services.reporting.projections.registry.unit_queries import (
     Unit,
     all_clusters,
     all_units,
+    count_ended_units,
     find_unit,
     get_name_lookup,
     unit_codes,
     unit_summaries,
 )
-from services.reporting.projections.registry.units import units as unit_table
 from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
@@ -89,7 +89,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 source="/v1/units",
                 page=shown,
                 units=unit_summaries(read, shown.items),
-                ended=shown.total - read.count(unit_table, ended=None),
+                ended=count_ended_units(read),
             )
 
     @routes.get("/don-vi/{code}")

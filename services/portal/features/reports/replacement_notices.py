@@ -10,7 +10,7 @@ from services.portal.core.rendering.elements import link
 from services.portal.core.rendering.fragments import element, join, separated
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.reports.replacements import doubtful_replacements
-from services.reporting.projections.reports.sent_reports import sent_reports
+from services.reporting.projections.reports.report_queries import find_sent_report
 from services.units import queries as units
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -85,7 +85,7 @@ def _version(request: DeskRequest, version: Submission, label: str) -> Fragment:
     facts = [
         f"{words.source_name(entry.source)} ({t('khóa', 'key')} {entry.kid}) {t('ký lúc', 'signed at')} {words.timestamp(row['time'])}"
     ]
-    if report := request.read.first(sent_reports, cycle=entry.subject, position=entry.position):
+    if report := find_sent_report(request.read, entry.subject, entry.position):
         facts.append(
             f"{t('tính là nộp ngày', 'counts as sent on')} {words.format_date(report['rx'])}"
         )

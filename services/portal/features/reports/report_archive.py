@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.documents.blocks import Heading, OfficialDocument, Paragraph, Title
 from services.portal.core.documents.packing import reproducible_zip
 from services.portal.core.field_names import event_field
-from services.reporting.projections.scoring.scores import evidence
 from thidua.clock import parse_instant
 from thidua.text import search_form
 
@@ -24,7 +23,6 @@ if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block
     from services.portal.core.documents.provenance import Provenance
     from services.portal.core.rendering.formatting import Formatter
-    from services.reporting.snapshot import ReadSnapshot
 
 _MAX_STEM_LENGTH: Final = 120
 """The longest file name without extension; Windows limits a whole path to 260 characters."""
@@ -33,11 +31,6 @@ _MAX_STEM_LENGTH: Final = 120
 def file_stem(text: str) -> str:
     """Return *text* as an ASCII file name, which the ZIP reader of every Windows version shows correctly."""
     return "-".join(re.findall(r"[a-z0-9]+", search_form(text)))[-_MAX_STEM_LENGTH:]
-
-
-def stored_hashes(read: ReadSnapshot, cycle: str) -> set[str]:
-    """Return the hashes of a cycle's evidence files that are confirmed as stored."""
-    return {row["sha256"] for row in read.rows(evidence, cycle=cycle)}
 
 
 def attachments(reports: Sequence[Submission], stored: Collection[str]) -> list[dict[str, str]]:

@@ -11,10 +11,11 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import LogLoadingError, require_found
 from services.portal.core.routing import CYCLE_API
-from services.reporting.projections.registry.units import units
-from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.reports.replacements import doubtful_replacements
-from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.reports.report_queries import (
+    reports_of_all_periods,
+)
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -59,11 +60,8 @@ def reports_api(site: Site) -> APIRouter:
 
 
 def _list_reports(site: Site, read: ReadSnapshot, cycle: str, unit: str) -> list[UnitReport]:
-    require_found(read.first(units, unit=unit), unit)
-    rows = [
-        *submitted_reports(read, cycle, unit),
-        *read.rows(period_reports, cycle=cycle, unit=unit),
-    ]
+    require_found(find_unit(read, unit), unit)
+    rows = reports_of_all_periods(read, cycle, unit)
     older = {one.in_force for one in doubtful_replacements(read, cycle) if one.replaces_newer}
     return [
         UnitReport(

@@ -21,10 +21,9 @@ from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.reports.report_archive import (
     attachments,
     file_stem,
-    stored_hashes,
     zip_report_documents,
 )
-from services.reporting.projections.scoring.scores import evidence
+from services.reporting.projections.scoring.score_queries import list_uploads_of_file, stored_hashes
 from services.reporting.projections.takedowns import (
     files_taken_down,
     is_file_attached_to_an_event,
@@ -100,10 +99,10 @@ class _SubmissionPages(DeskPages):
                 name=name or Formatter(self.language).t("Tệp đính kèm", "Attached file"),
                 uploads=[
                     row
-                    for row in read.rows(evidence, sha256=sha256)
+                    for row in list_uploads_of_file(read, sha256)
                     if is_file_attached_to_an_event(read, sha256, row["unit"])
                 ],
-                is_stored=read.first(evidence, sha256=sha256) is not None,
+                is_stored=bool(list_uploads_of_file(read, sha256)),
                 taken_down=read.rows(files_taken_down, sha256=sha256),
             )
 

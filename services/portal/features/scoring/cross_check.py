@@ -12,7 +12,7 @@ from services.portal.core.desk.submissions import current_reports
 from services.portal.core.field_names import dumped_field
 from services.portal.core.forms.form_parsing import row_keys
 from services.reporting.projections.reports.report_queries import submitted_reports
-from services.reporting.projections.scoring.scores import sheets
+from services.reporting.projections.scoring.score_queries import find_self_score_sheet
 from thidua.contracts.rulebook import parents
 from thidua.contracts.units import CrossCheckRecordedV3, MarkV3
 
@@ -99,7 +99,7 @@ def build_cross_check_view(
     rulebook = request.ledger.frame(cycle).rulebook
     if rulebook is None:
         return None
-    sheet = read.first(sheets, cycle=cycle, unit=data.unit)
+    sheet = find_self_score_sheet(read, cycle, data.unit)
     marks = sheet["marks"] if sheet else {}
     attached = [
         file for report in submitted_reports(read, cycle, data.unit) for file in report["evidence"]

@@ -23,9 +23,21 @@ from services.portal.core.field_names import with_fields
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.scoring.ranking import find_ranking, rankings, self_scores
-from services.reporting.projections.scoring.score_queries import has_agreed_scores, read_unit_scores
-from services.reporting.projections.scoring.scores import adjustments, assessments, sheets, teams
+from services.reporting.projections.scoring.ranking import (
+    find_ranking,
+    ranking_history,
+    ranking_versions,
+    self_scores,
+)
+from services.reporting.projections.scoring.score_queries import (
+    find_self_score_sheet,
+    has_agreed_scores,
+    list_adjustments,
+    list_cross_check_teams,
+    list_cross_checked_units,
+    list_self_scored_units,
+    read_unit_scores,
+)
 from services.reporting.projections.scoring.self_scores import read_self_scores
 from thidua.contracts.rulebook import parents
 from thidua.deciding._exemption_text import describe_exemption
@@ -56,7 +68,7 @@ _UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
 def self_score_sheet(data: DocumentData) -> OfficialDocument | None:
     """Build a unit's self-score sheet, which is blank until the unit submits its scores."""
-    sheet = data.read.first(sheets, cycle=data.cycle, unit=data.about)
+    sheet = find_self_score_sheet(data.read, data.cycle, data.about)
     data = data.as_of_date(sheet["rx"], sheet["rulebook"]) if sheet else data
     rules = data.rulebook
     if rules is None:
@@ -154,7 +166,7 @@ def _score_scaling_note(data: DocumentData, table: ScoringTableV5, unit: str) ->
 
 def cross_check_plan(data: DocumentData) -> OfficialDocument | None:
     """Build the cross-check plan: the teams, the units that they check, the place and the dates."""
-    planned = data.read.rows(teams, cycle=data.cycle)
+    planned = list_cross_check_teams(data.read, data.cycle)
     if not planned:
         return None
     first = planned[0]
@@ -191,9 +203,9 @@ def cross_check_plan(data: DocumentData) -> OfficialDocument | None:
 
 def cross_check_minutes(data: DocumentData) -> OfficialDocument | None:
     """Build the minutes of a unit's cross-check, with points per criterion and both sides' signature fields."""
-    planned = data.read.rows(teams, cycle=data.cycle)
+    planned = list_cross_check_teams(data.read, data.cycle)
     team = next((each for each in planned if data.about in each["checks"]), None)
-    sheet = data.read.first(sheets, cycle=data.cycle, unit=data.about)
+    sheet = find_self_score_sheet(data.read, data.cycle, data.about)
     if team is None or not (sheet or _is_cross_checked(data, data.about)):
         return None
     data = data.as_of_date(team["ends"], sheet["rulebook"] if sheet else None)
@@ -251,7 +263,7 @@ def cross_check_minutes(data: DocumentData) -> OfficialDocument | None:
 
 
 def _is_cross_checked(data: DocumentData, unit: str) -> bool:
-    return bool(data.read.first(assessments, cycle=data.cycle, unit=unit, ground="cross-check"))
+    return unit in list_cross_checked_units(data.read, data.cycle)
 
 
 def _place(data: DocumentData, team: Row) -> str:
@@ -387,7 +399,7 @@ def _adjustment_entries(
     names = {item.code: item.name_vi for item in table.adjustments.values()} if table else {}
     items = {
         row["position"]: names.get(row["adjustment"])
-        for row in data.read.rows(adjustments, cycle=data.cycle, unit=line.unit)
+        for row in list_adjustments(data.read, data.cycle, line.unit)
     }
     for kind, grounds in (("bonus", {"bonus"}), ("minus", {"minus", "deduction"})):
         rest = counted = Decimal(getattr(line, kind))
@@ -426,7 +438,7 @@ def consolidated_ranking(data: DocumentData) -> OfficialDocument | None:
         for note in _score_scaling_note(data, rules.rules.scoring, line.unit)
     ]
     # A version that no conference saw was only a draft. The log and the ranking page keep every reason.
-    earlier = data.read.rows(rankings, cycle=data.cycle)
+    earlier = ranking_history(data.read, data.cycle)
     seen = [row["accepted"] for row in earlier if row["version"] < ranked.version]
     if day := max(filter(None, seen), default=None):
         notes.append(Paragraph(f"Bảng này thay cho bảng đã trình Hội nghị {format_date(day)}."))
@@ -460,14 +472,14 @@ def year_if_cross_checks_planned(data: DocumentData) -> list[str]:
 
     The result is the whole year once that plan exists, and is empty before that.
     """
-    return year_subject_if(data.read.rows(teams, cycle=data.cycle))
+    return year_subject_if(list_cross_check_teams(data.read, data.cycle))
 
 
 def cross_checked_units(data: DocumentData) -> list[str]:
     """Return the units that have a cross-check team and have submitted their self-score or been checked without one."""
-    checked = data.read.rows(assessments, cycle=data.cycle, ground="cross-check")
-    scored = {row["unit"] for row in (*data.read.rows(sheets, cycle=data.cycle), *checked)}
-    checks = (team["checks"] for team in data.read.rows(teams, cycle=data.cycle))
+    checked = list_cross_checked_units(data.read, data.cycle)
+    scored = {*list_self_scored_units(data.read, data.cycle), *checked}
+    checks = (team["checks"] for team in list_cross_check_teams(data.read, data.cycle))
     return data.sort_as_listed({unit for units in checks for unit in units} & scored)
 
 
@@ -477,4 +489,4 @@ def year_if_ranking_exists(data: DocumentData) -> list[str]:
 
     The result is the whole year once there is a ranking, and is empty before that.
     """
-    return year_subject_if([row for row in data.read.rows(rankings, cycle=data.cycle) if row["rx"]])
+    return year_subject_if(ranking_versions(data.read, data.cycle))

@@ -20,7 +20,8 @@ from services.reporting.projections.log.search_queries import (
     find_units,
     has_search_index,
 )
-from services.reporting.projections.registry.units import clusters, memberships
+from services.reporting.projections.registry.members import list_clusters_of_unit
+from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.registry.year_kinds import cluster_year_kind
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.search_tokens import contains_phrase, parse_query, tokenise
@@ -169,10 +170,9 @@ def _documents_about_unit(
     read: ReadSnapshot, boxes: BallotArchiveCache, unit: str
 ) -> Iterator[UnitDocuments]:
     """Yield the documents about a unit in its latest years, newest first."""
-    joined = {(row["authority"], row["cluster"]) for row in read.rows(memberships, unit=unit)}
     cycles = [
         cycle
-        for authority, cluster in sorted(joined)
+        for authority, cluster in list_clusters_of_unit(read, unit)
         for cycle in all_cycles(read, authority=authority, cluster=cluster)
         if cycle.opened
     ]

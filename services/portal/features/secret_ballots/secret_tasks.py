@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.ballots import queries as ballots
 from services.portal.core.desk.request_context import ROOT
 from services.portal.features.secret_ballots.trustee_page import trustee_path
-from services.reporting.projections.secret_ballots.secret_ballots import elections
+from services.reporting.projections.secret_ballots.secret_queries import cycles_with_secret_ballots
 from thidua.clock import local_day
 from thidua.deciding.duties import subjects_of
 
@@ -64,7 +64,7 @@ def secret_tasks(request: DeskRequest, cycle: str, state: ballots.YearEndState) 
 
 def desk_secret_tasks(request: DeskRequest) -> list[SecretTask]:
     """Return the visitor's tasks in the secret ballots of all its recent cycles."""
-    cycles = {cycle for (cycle,) in request.read.values(elections, "cycle")}
+    cycles = cycles_with_secret_ballots(request.read)
     if not cycles:
         return []
     ledger = request.ledger

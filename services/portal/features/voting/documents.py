@@ -39,7 +39,7 @@ from services.portal.features.voting.counting_minutes import (
 )
 from services.reporting.projections.secret_ballots.secret_queries import registered_units
 from services.reporting.projections.secret_ballots.share_keepers import share_keepers
-from services.reporting.projections.voting.ballots import ballots
+from services.reporting.projections.voting.ballot_queries import ballot_summaries
 from thidua.clock import parse_instant
 
 if TYPE_CHECKING:
@@ -510,19 +510,19 @@ class _MinutesBodyBuilder:
 
 def finished_ballots(data: DocumentData) -> list[str]:
     """Return the decided ballots, and then the void ones."""
-    rows = data.read.rows(ballots, cycle=data.cycle)
+    rows = ballot_summaries(data.read, data.cycle)
     return [row["ballot"] for state in ("decided", "void") for row in rows if row["state"] == state]
 
 
 def annulled_ballots(data: DocumentData) -> list[str]:
-    return [row["ballot"] for row in data.read.rows(ballots, cycle=data.cycle) if row["annulled"]]
+    return [row["ballot"] for row in ballot_summaries(data.read, data.cycle) if row["annulled"]]
 
 
 def record_label(data: DocumentData, ballot: str) -> str:
     """Return the name under which a ballot's record is listed, which says if the ballot is void."""
     formatter = data.formatter
     name = formatter.ballot_name(data.cycle, ballot)
-    [row] = data.read.rows(ballots, cycle=data.cycle, ballot=ballot)
+    [row] = (one for one in ballot_summaries(data.read, data.cycle) if one["ballot"] == ballot)
     if row["annulled"]:
         return f"{name} ({formatter.t('đã hủy', 'annulled')})"
     if row["state"] == "void":

@@ -22,6 +22,7 @@ from services.portal.features.voting.counting_minutes import (
     slips_returned,
 )
 from services.reporting.filed_papers import outdated_results_and_papers
+from services.reporting.outdated_marks import OutdatedResult
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.officers.leadership import acting_officers
@@ -38,7 +39,6 @@ from services.reporting.projections.voting.ballot_queries import (
     list_ballots,
     list_nominations,
 )
-from services.reporting.projections.voting.outdated import OutdatedResult
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
-from services.reporting.filed_papers import FiledPaper
+from services.reporting.outdated_marks import FiledPaper
 from services.reporting.projected_entry import planned_entry
 from services.units import queries as units
 from thidua.contracts import ballots as b

@@ -29,12 +29,11 @@ from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch
 from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.reports.period_reports import list_period_reports
-from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.reports.report_queries import list_reports, submitted_reports
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import (
     list_evidence_files,
-    list_reports,
     read_unit_scores,
 )
 from services.reporting.projections.voting.ballot_queries import list_ballots

@@ -283,3 +283,8 @@ def officers_by_year(read: ReadSnapshot, authority: str, cluster: str) -> list[O
     cycles = {row["cycle"] for row in read.rows(officer_steps)}
     by_year = [read_officers(read, cycle) for cycle in cycles if cycle.startswith(prefix)]
     return sorted(by_year, key=lambda officers: -officers.year)
+
+
+def list_elected_units(read: ReadSnapshot, cycle: str) -> list[str]:
+    """Return the units that were elected to an office of *cycle*, unless the election was annulled."""
+    return [row["unit"] for row in read.rows(officer_steps, cycle=cycle, status="elected")]

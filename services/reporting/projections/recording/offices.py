@@ -11,7 +11,7 @@ from services.reporting.projection import Projection
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import unit_names
 from thidua.contracts import units as u
-from thidua.deciding._key_offices import KEY_OFFICE_EVENTS, key_office_changes
+from thidua.deciding._key_offices import KEY_OFFICE_EVENTS, key_office_changes, match_office
 from thidua.deciding._same_name import is_same_name, name_identity
 
 if TYPE_CHECKING:
@@ -82,19 +82,22 @@ def _on_key_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) ->
         rows.put(key_offices, position=entry.position, authority=entry.subject, kid=kid, unit=unit)
 
 
+class _NamedOffice(NamedTuple):
+    name_vi: str
+    unit: str | None
+
+
 def is_office_among(rows: BufferedRows, authority: str, kid: str, units: set[str]) -> bool:
     """Return whether the office that holds the authority's key *kid* is one of *units*, by the judges' rule."""
-    if holder := _unit_of_key(rows, authority, kid):
-        return holder in units
-    office = _latest(rows, authority)
-    if office is None or office["unit"]:
-        return office is not None and office["unit"] in units
-    return any(
-        is_same_name(office["name_vi"], name[column])
-        for unit in units
-        for name in rows.where(unit_names, unit=unit)
-        for column in ("name_vi", "short_vi")
-    )
+    office = None
+    if latest := _latest(rows, authority):
+        office = _NamedOffice(latest["name_vi"], latest["unit"])
+
+    def spellings(unit: str) -> list[str]:
+        names = rows.where(unit_names, unit=unit)
+        return [name[column] for name in names for column in ("name_vi", "short_vi")]
+
+    return bool(match_office(units, _unit_of_key(rows, authority, kid), office, spellings))
 
 
 class Office(NamedTuple):

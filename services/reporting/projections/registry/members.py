@@ -126,3 +126,15 @@ def _unit(row: Row) -> Unit:
 def _membership(row: Row) -> Membership:
     last_day = row["last_day"] and date.fromisoformat(row["last_day"])
     return Membership(row["cluster"], row["unit"], date.fromisoformat(row["valid_from"]), last_day)
+
+
+def list_clusters_of_unit(read: ReadSnapshot, unit: str) -> list[tuple[str, str]]:
+    """Return the authority and the code of each cluster that *unit* has ever belonged to, sorted."""
+    rows = read.rows(memberships, unit=unit)
+    return sorted({(row["authority"], row["cluster"]) for row in rows})
+
+
+def list_units_ever_in_cluster(read: ReadSnapshot, authority: str, cluster: str) -> list[str]:
+    """Return a cluster's present and former members, sorted by code."""
+    rows = read.rows(memberships, authority=authority, cluster=cluster)
+    return sorted({row["unit"] for row in rows})

@@ -338,3 +338,27 @@ def _parse_day(text: str | None) -> date | None:
     if text is None:
         return None
     return date.fromisoformat(text)
+
+
+def is_registered_unit(read: ReadSnapshot, code: str) -> bool:
+    """Return whether a unit with this code was ever registered."""
+    return read.first(units, unit=code) is not None
+
+
+def count_units(read: ReadSnapshot) -> int:
+    """Return the number of units ever registered."""
+    return read.count(units)
+
+
+def count_ended_units(read: ReadSnapshot) -> int:
+    """Return the number of units whose dissolution, merger or split is recorded."""
+    return read.count(units) - read.count(units, ended=None)
+
+
+def units_ended_by(read: ReadSnapshot, day: date, unit: str | None = None) -> dict[str, str]:
+    """Return the day on which each unit ended, for those that had by *day*. Pass *unit* to ask about one."""
+    filters = {}
+    if unit is not None:
+        filters["unit"] = unit
+    ends = read.values(units, "unit", "ended", **filters)
+    return {code: ended for code, ended in ends if ended and ended <= day.isoformat()}

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.evidence.signed_papers import signed_papers
-from services.reporting.projections.scoring.scores import reports
+from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.reports.reports import reports
+from services.reporting.projections.reports.sent_reports import sent_reports
 
 if TYPE_CHECKING:
     from services.reporting.rows import Row
@@ -43,3 +45,22 @@ def has_content(report: Row) -> bool:
 def _has_signed_copy(read: ReadSnapshot, report: Row) -> bool:
     copies = read.rows(signed_papers, cycle=report["cycle"])
     return any(copy["event"] == report["hash"] for copy in copies)
+
+
+def list_reports(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
+    """Return a cycle's reports with their figures and evidence, optionally only those of *unit*."""
+    filters = {} if unit is None else {"unit": unit}
+    return [dict(row) for row in read.rows(reports, cycle=cycle, **filters)]
+
+
+def reports_of_all_periods(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[Row]:
+    """Return the half-year and yearly reports in force, followed by those for the cluster's own periods."""
+    periodic = [
+        row for row in read.rows(period_reports, cycle=cycle) if unit in {None, row["unit"]}
+    ]
+    return [*submitted_reports(read, cycle, unit), *periodic]
+
+
+def find_sent_report(read: ReadSnapshot, cycle: str, position: int) -> Row | None:
+    """Return the report that the log entry at *position* sent, unless it has been withdrawn or corrected."""
+    return read.first(sent_reports, cycle=cycle, position=position)

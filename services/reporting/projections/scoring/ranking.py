@@ -395,3 +395,13 @@ def _point_changes_by_unit(read: ReadSnapshot, cycle: str) -> dict[str, list[dic
             }
         )
     return reasons
+
+
+def ranking_history(read: ReadSnapshot, cycle: str) -> list[Row]:
+    """Return a row for each version of a cycle's ranking, oldest first. ``rx`` is ``None`` until it is computed."""
+    return read.rows(rankings, cycle=cycle)
+
+
+def cycles_with_approved_ranking(read: ReadSnapshot) -> set[str]:
+    """Return the cycles in which the authority has approved a ranking."""
+    return {cycle for cycle, approved in read.values(rankings, "cycle", "approved") if approved}

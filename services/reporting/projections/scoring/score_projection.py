@@ -8,7 +8,12 @@ from typing import TYPE_CHECKING, Any
 
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.reports.sent_reports import current_report
+from services.reporting.projections.reports.reports import (
+    on_report_restored,
+    on_report_submitted,
+    on_report_withdrawn,
+    reports,
+)
 from services.reporting.projections.rulebook.rules import rulebooks
 from services.reporting.projections.scoring.score_changes import (
     delete_points_changes,
@@ -25,7 +30,6 @@ from services.reporting.projections.scoring.scores import (
     findings,
     point_changes,
     protests,
-    reports,
     sheets,
     teams,
 )
@@ -60,6 +64,9 @@ SCORES = Projection(
     protests,
     teams,
 )
+SCORES.on(u.ReportSubmittedV3)(on_report_submitted)
+SCORES.on(u.ReportWithdrawn)(on_report_withdrawn)
+SCORES.on_withdrawn(u.ReportWithdrawn)(on_report_restored)
 SCORES.delete_when_withdrawn(u.ScoreSheetSubmittedV3, sheets)
 SCORES.delete_when_withdrawn(u.PointsAdjusted, adjustments)
 SCORES.mirror(s.PointsDeducted, deductions)
@@ -69,45 +76,6 @@ _Assessment = u.CrossCheckRecordedV3 | s.ScoresAgreed
 _ASSESSMENTS: tuple[type[_Assessment], ...] = (u.CrossCheckRecordedV3, s.ScoresAgreed)
 _Protest = u.ScoreProtestedV3 | s.AdjustmentProtested
 _PROTESTS: tuple[type[_Protest], ...] = (u.ScoreProtestedV3, s.AdjustmentProtested)
-
-
-@SCORES.on(u.ReportSubmittedV3)
-def _on_report_submitted(
-    entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: BufferedRows
-) -> None:
-    _put_current_report(entry, rows, data.unit, data.kind)
-
-
-def _put_current_report(entry: ProjectedEntry, rows: BufferedRows, unit: str, kind: str) -> bool:
-    """Make a unit's latest report that is not withdrawn its current report, and return whether such a report exists."""
-    report = current_report(entry, rows, unit, kind)
-    if report is not None:
-        rows.put(reports, **report, state="submitted")
-    return report is not None
-
-
-@SCORES.on(u.ReportWithdrawn)
-def _on_report_withdrawn(
-    entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows
-) -> None:
-    if _put_current_report(entry, rows, data.unit, data.kind):
-        return
-    rows.upsert(
-        reports,
-        entry.subject,
-        data.unit,
-        data.kind,
-        state="withdrawn",
-        reason=data.reason,
-        rx=entry.effective_time,
-        hash=entry.hash,
-        position=entry.position,
-    )
-
-
-@SCORES.on_withdrawn(u.ReportWithdrawn)
-def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: BufferedRows) -> None:
-    _put_current_report(entry, rows, item.unit, item.kind)
 
 
 @SCORES.on(u.EvidenceStoredV2)

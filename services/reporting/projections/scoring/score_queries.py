@@ -12,6 +12,7 @@ from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.recording.records import find_recorders_for_unit
 from services.reporting.projections.registry.members import read_joining_days
 from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.reports.reports import reports
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.scoring.score_changes import (
     format_optional_points,
@@ -27,8 +28,8 @@ from services.reporting.projections.scoring.scores import (
     findings,
     point_changes,
     protests,
-    reports,
     sheets,
+    teams,
 )
 from services.reporting.projections.takedowns import is_file_attached_to_an_event
 from thidua.clock import local_day, parse_instant
@@ -242,12 +243,6 @@ def read_exemptions(read: ReadSnapshot, cycle: str) -> list[Exemption]:
     ]
 
 
-def list_reports(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
-    """Return a cycle's reports with their figures and evidence, optionally only those of *unit*."""
-    filters = {} if unit is None else {"unit": unit}
-    return [dict(row) for row in read.rows(reports, cycle=cycle, **filters)]
-
-
 @dataclass(frozen=True, slots=True)
 class EvidenceFile:
     """
@@ -321,3 +316,48 @@ def list_evidence_files(read: ReadSnapshot, cycle: str, unit: str) -> list[Evide
             )
         )
     return files
+
+
+def find_self_score_sheet(read: ReadSnapshot, cycle: str, unit: str) -> Row | None:
+    """Return a unit's self-score sheet in force, if it has one."""
+    return read.first(sheets, cycle=cycle, unit=unit)
+
+
+def list_self_scored_units(read: ReadSnapshot, cycle: str) -> list[str]:
+    """Return the units that have a self-score sheet in force."""
+    return [row["unit"] for row in read.rows(sheets, cycle=cycle)]
+
+
+def list_cross_check_teams(read: ReadSnapshot, cycle: str) -> list[Row]:
+    """Return the teams of the year's cross-check plan."""
+    return read.rows(teams, cycle=cycle)
+
+
+def list_cross_checked_units(read: ReadSnapshot, cycle: str) -> list[str]:
+    """Return the units whose cross-check has been recorded."""
+    return [row["unit"] for row in read.rows(assessments, cycle=cycle, ground="cross-check")]
+
+
+def list_adjustments(read: ReadSnapshot, cycle: str, unit: str) -> list[Row]:
+    """Return the bonus and minus points that a unit was given."""
+    return read.rows(adjustments, cycle=cycle, unit=unit)
+
+
+def list_open_protests(read: ReadSnapshot, cycle: str) -> list[Row]:
+    """Return the protests against points that have not been answered."""
+    return [row for row in read.rows(protests, cycle=cycle) if row["outcome"] is None]
+
+
+def find_protest(read: ReadSnapshot, cycle: str, unit: str, protest: str) -> Row | None:
+    """Return a unit's protest by its code, whether or not it has been answered."""
+    return read.first(protests, cycle=cycle, unit=unit, protest=protest)
+
+
+def list_uploads_of_file(read: ReadSnapshot, sha256: str) -> list[Row]:
+    """Return each record that the evidence store holds the file with this hash, for any unit and year."""
+    return read.rows(evidence, sha256=sha256)
+
+
+def stored_hashes(read: ReadSnapshot, cycle: str) -> set[str]:
+    """Return the hashes of a cycle's evidence files that are confirmed as stored."""
+    return {row["sha256"] for row in read.rows(evidence, cycle=cycle)}

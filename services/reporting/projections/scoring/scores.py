@@ -1,4 +1,4 @@
-"""The tables of the scores read model: units' reports and self-assessments, and the cross-checks, adjustments and protests."""
+"""The tables of the scores read model: units' evidence and self-assessments, and the cross-checks, adjustments and protests."""
 
 from __future__ import annotations
 
@@ -16,22 +16,6 @@ from services.reporting.columns import (
     timestamp_column,
 )
 
-reports = define_table(
-    "reports",
-    "Báo cáo của đơn vị",
-    "Units' reports",
-    code_column("cycle", key=True),
-    code_column("unit", key=True),
-    code_column("kind", key=True),
-    code_column("state"),
-    text_column("summary"),
-    json_column("figures"),
-    json_column("evidence"),
-    text_column("reason"),
-    timestamp_column("rx"),
-    event_hash_column(),
-    position_column(),
-)
 evidence = define_table(
     "evidence",
     "Tài liệu minh chứng, theo mã băm",

@@ -266,3 +266,20 @@ def _trustee_key_data_text(read: ReadSnapshot, row: Row) -> str:
         s.TrusteeGroup.model_validate(group, strict=False) for group in row["trustees_wanted"]
     ]
     return trustees_of(BELENIOS_2048, places(groups), *rounds).text
+
+
+def cycles_with_secret_ballots(read: ReadSnapshot) -> set[str]:
+    """Return the cycles in which a secret ballot has been prepared."""
+    return {cycle for (cycle,) in read.values(elections, "cycle")}
+
+
+def list_secret_vote_positions(read: ReadSnapshot, cycle: str, ballot: str) -> list[int]:
+    """Return the log positions of a secret ballot's encrypted votes."""
+    return [row["position"] for row in read.rows(secret_votes, cycle=cycle, ballot=ballot)]
+
+
+def questions_registered_for_since(read: ReadSnapshot, cycle: str, position: int) -> set[str]:
+    """Return the titles and offices for whose secret ballot a voter has registered after *position*."""
+    questions = dict(read.values(elections, "ballot", "about", cycle=cycle))
+    registrations = read.values(credentials, "ballot", "position", cycle=cycle)
+    return {questions[ballot] for ballot, registered in registrations if registered > position}

@@ -233,3 +233,27 @@ def awaited_repeats(read: ReadSnapshot, cycle: str) -> list[Row]:
     in_order = sorted(read.rows(ballots, cycle=cycle), key=lambda row: row["position"] or 0)
     latest = {row["about"]: row for row in in_order}
     return [row for row in latest.values() if row["annulled"]]
+
+
+def ballot_summaries(read: ReadSnapshot, cycle: str) -> list[Row]:
+    """Return the rows of a cycle's ballots. Unlike :func:`list_ballots`, this reads no votes or counts."""
+    return read.rows(ballots, cycle=cycle)
+
+
+def find_ballot_summary(read: ReadSnapshot, cycle: str, ballot: str | None) -> Row | None:
+    """Return the row of one ballot, without its votes or counts."""
+    return read.first(ballots, cycle=cycle, ballot=ballot)
+
+
+def find_recorded_hands(read: ReadSnapshot, cycle: str, ballot: str) -> Row | None:
+    """Return one of the votes of a ballot's recorded show of hands. They all have the same log position."""
+    return read.first(votes, cycle=cycle, ballot=ballot, kind="hands")
+
+
+def has_ballot_since(read: ReadSnapshot, cycle: str, position: int) -> bool:
+    """Return whether a ballot was opened, or a secret one prepared, after the log entry at *position*."""
+    beginnings = (
+        *read.values(ballots, "position", cycle=cycle),
+        *read.values(elections, "position", cycle=cycle),
+    )
+    return any(begun and begun > position for (begun,) in beginnings)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from math import inf
-from typing import TYPE_CHECKING, Any, Final, Literal, get_args
+from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.reporting.columns import (
     code_column,
@@ -15,6 +15,7 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
+from services.reporting.outdated_marks import Cause, Kind, OutdatedResult
 from services.reporting.projection import Projection
 from services.reporting.projections.awards.awards import (
     awards,
@@ -94,67 +95,15 @@ def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: BufferedRows) ->
     )
 
 
-_Cause = Literal[
-    "ranking",
-    "annulment",
-    "reopened",
-    "facts",
-    "eligibility",
-    "quota",
-    "rules",
-    "attendance",
-    "membership",
-    "reward",
-    "signature",
-    "text",
-]
-_Kind = Literal[
-    "ranking", "ballot", "proposal", "approval", "minutes", "cluster-report", "award", "pledge"
-]
+def list_ballot_annulments(read: ReadSnapshot, cycle: str) -> list[Row]:
+    """Return the annulments of ballots that were held in the system, as opposed to entered from paper."""
+    return read.rows(annulments, cycle=cycle, kind=b.BallotOpened.word())
 
 
-_MAX_NAMED: Final = 3
-
-
-@dataclass(frozen=True, slots=True)
-class TextChange:
-    """What a filed paper states at one place, and what it would state now. The texts are in Vietnamese."""
-
-    place: str
-    before: str
-    after: str
-
-    def __str__(self) -> str:
-        return f"{self.place}: {self.before} → {self.after}"
-
-
-@dataclass(frozen=True, slots=True)
-class OutdatedResult:
-    """
-    A published result that the facts no longer give. The ranking's mark also covers its classes and eligibility.
-
-    ``name`` is the code of the ballot, the title of a proposal or an award, or the conference of minutes.
-    ``position`` is the log position of the result, and ``since`` that of the entry which shows the cause: a newer
-    ``ranking``, an ``annulment``, ``reopened`` scoring, ``facts`` that now give another ranking, the unit's loss of
-    ``eligibility``, another ``quota``, corrected voting ``rules`` or ``attendance``, a change of ``membership``,
-    another amount of ``reward``, or a withdrawn ``signature`` on the pledge. A filed paper is outdated by its
-    ``text``, whose ``changes`` are listed.
-    """
-
-    kind: _Kind
-    name: str | None
-    unit: str | None
-    cause: _Cause
-    position: int
-    since: int
-    changes: tuple[TextChange, ...] = ()
-
-    @property
-    def summary(self) -> str:
-        """The first changes, and the number of the others."""
-        named, others = self.changes[:_MAX_NAMED], self.changes[_MAX_NAMED:]
-        text = ". ".join(str(change).removesuffix(".") for change in named)
-        return text + (f" (và {len(others)} thay đổi khác)" if others else "")
+def has_annulled_result_since(read: ReadSnapshot, cycle: str, position: int) -> bool:
+    """Return whether a result was decided after the log entry at *position*, and then annulled."""
+    decisions = read.values(annulments, "decided_at", cycle=cycle)
+    return any(decided and decided > position for (decided,) in decisions)
 
 
 def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
@@ -221,7 +170,7 @@ class _CycleResults:
         )
 
     def resting_on(
-        self, stale: list[Row], cause: _Cause, since: int, settled_after: float = inf
+        self, stale: list[Row], cause: Cause, since: int, settled_after: float = inf
     ) -> Iterator[OutdatedResult]:
         """Yield the *stale* proposals and their awards, except those decided after the position *settled_after*."""
         for row in stale:
@@ -241,7 +190,7 @@ _NAME_COLUMNS: Final = {
 }
 
 
-def _mark(kind: _Kind, row: Row, cause: _Cause, since: int) -> OutdatedResult:
+def _mark(kind: Kind, row: Row, cause: Cause, since: int) -> OutdatedResult:
     name = row[_NAME_COLUMNS[kind]] if kind in _NAME_COLUMNS else None
     unit = row["unit"] if kind in {"proposal", "award"} else None
     return OutdatedResult(kind, name, unit, cause, row["position"], since)
@@ -250,7 +199,7 @@ def _mark(kind: _Kind, row: Row, cause: _Cause, since: int) -> OutdatedResult:
 def _rechecked_results(results: _CycleResults, compared: list[Row]) -> Iterator[OutdatedResult]:
     """Yield the results that the ballots service has found to differ."""
     found = {(row["kind"], row["name"], row["unit"]): row for row in compared if row["cause"]}
-    in_force: dict[_Kind, list[Row]] = {
+    in_force: dict[Kind, list[Row]] = {
         "ballot": results.ballots,
         "proposal": results.proposals,
         "award": results.awards,
@@ -266,7 +215,7 @@ def _results_awaiting_a_ranking(
 ) -> Iterator[OutdatedResult]:
     """Yield the outdated ranking, its approval, and the votes that cannot be recounted until a new one is published."""
     ranking = versions[-1]
-    cause: _Cause = "reopened" if ranking["reopened"] else "facts"
+    cause: Cause = "reopened" if ranking["reopened"] else "facts"
     since, changed = ranking["outdated_at"], {*(ranking["outdated_units"] or ())}
     yield _mark("ranking", ranking, cause, since)
     yield from _approval_of_rankings(versions, cause, since, until=inf)
@@ -282,7 +231,7 @@ def _results_awaiting_a_ranking(
 
 
 def _approval_of_rankings(
-    versions: list[Row], cause: _Cause, since: int, *, until: float
+    versions: list[Row], cause: Cause, since: int, *, until: float
 ) -> Iterator[OutdatedResult]:
     """Yield the approval, if its ranking was published before the log position *until*."""
     superseded = {row["version"] for row in versions if row["position"] < until}

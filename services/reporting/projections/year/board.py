@@ -23,9 +23,10 @@ from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import memberships, unit_names, units
 from services.reporting.projections.reports.period_reports import period_reports
 from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.reports.reports import reports
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
-from services.reporting.projections.scoring.scores import reports, teams
+from services.reporting.projections.scoring.scores import teams
 from services.reporting.projections.year.audiences import list_participants
 from services.reporting.projections.year.cycles import cycles as cycle_rows
 from services.reporting.projections.year.cycles import (

@@ -11,7 +11,7 @@ from services.portal.features.conference.conference import OFFICES
 from services.portal.features.conference.steps import paper_slips, secret_ballot
 from services.portal.features.conference.steps.step import Step
 from services.portal.features.conference.vote_cells import question_title
-from services.reporting.projections.voting.ballots import ballots
+from services.reporting.projections.voting.ballot_queries import find_ballot_summary
 from thidua.contracts import ballots as b
 from thidua.contracts.secret_ballots import ElectionDrafted
 from thidua.words.codes import Word
@@ -225,9 +225,7 @@ def _round_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[str]:
             f"{t('Danh sách', 'Nominees')}: {screen.names(eligible_units(vote.candidates))}."
         )
     if item.ballots and item.ballots[-1].state == "voided":
-        last = screen.request.read.first(
-            ballots, cycle=screen.year.cycle, ballot=item.ballots[-1].name
-        )
+        last = find_ballot_summary(screen.request.read, screen.year.cycle, item.ballots[-1].name)
         if last is None or not last["annulled"]:
             notes.append(
                 t(
