@@ -307,10 +307,7 @@ class LogReader:
 
     async def status(self) -> dict[str, Any]:
         """Return the log's status: last position, whether writes are allowed, inbox lengths and each consumer's progress."""
-        followed = await self.log.followed()
-        pending = {service: await self.log.pending(service) for service in SERVICES}
-        tail = await self.log.tail()
-        gate = await self.log.gate()
+        followed, pending, tail, gate = await self.log.progress(SERVICES)
         quiet = not any(pending.values()) and all(followed.get(name) == tail for name in FOLLOWERS)
         return {
             "origin": self.origin,

@@ -1,7 +1,7 @@
 """
 The reverse proxy of ``thidua demo`` and ``thidua serve``: one address for all processes.
 
-Bodies are streamed in both directions. There is no timeout, because a request may wait until its event is
+Uploads and large responses are streamed. There is no timeout, because a request may wait until its event is
 accepted or refused.
 """
 
@@ -39,6 +39,7 @@ UNAVAILABLE: Final = (
     "Hệ thống đang khởi động lại hoặc tạm dừng; dữ liệu đã gửi không mất. Hãy thử lại sau ít giây.\n"
     "This part of the system is restarting or stopped; nothing that was sent is lost. Try again in a few seconds.\n"
 )
+MAX_WHOLE_BYTES: Final = 256 * 1024
 SAFE_METHODS: Final = ("GET", "HEAD")
 HOP_BY_HOP: Final = {b"connection", b"keep-alive", b"transfer-encoding", b"upgrade", b"te"}
 
@@ -118,12 +119,9 @@ def create_proxy_app(
             content=request.stream() if has_body else None,
         )
         try:
-            upstream = await _send_with_retry(client, outgoing)
+            return await _relay(await _send_with_retry(client, outgoing))
         except httpx.TransportError:
             return PlainTextResponse(UNAVAILABLE, 503, {"retry-after": "2"})
-        streamed = StreamingResponse(_stream_body(upstream), upstream.status_code)
-        streamed.raw_headers = _drop_hop_by_hop_headers(upstream.headers.raw)
-        return streamed
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
         response = await forward_request(Request(scope, receive))
@@ -140,6 +138,18 @@ async def _send_with_retry(client: httpx.AsyncClient, outgoing: httpx.Request) -
         if outgoing.method not in SAFE_METHODS:
             raise
         return await client.send(outgoing, stream=True)
+
+
+async def _relay(upstream: httpx.Response) -> Response:
+    """Return the response for the client. A small body is read whole, because streaming costs more than it does."""
+    response: Response
+    if int(upstream.headers.get("content-length", MAX_WHOLE_BYTES + 1)) <= MAX_WHOLE_BYTES:
+        chunks = [chunk async for chunk in _stream_body(upstream)]
+        response = Response(b"".join(chunks), upstream.status_code)
+    else:
+        response = StreamingResponse(_stream_body(upstream), upstream.status_code)
+    response.raw_headers = _drop_hop_by_hop_headers(upstream.headers.raw)
+    return response
 
 
 async def _stream_body(upstream: httpx.Response) -> AsyncIterator[bytes]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from importlib.resources import files
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from redis.exceptions import (
     NoPermissionError,
@@ -78,6 +78,13 @@ class Script:
 _APPEND_SCRIPT: Final = Script("append.lua")
 _ADMIT_SCRIPT: Final = Script("admit.lua")
 _GENESIS_SCRIPT: Final = Script("found.lua")
+
+
+class _Progress(NamedTuple):
+    followed: dict[str, int]
+    pending: dict[str, int]
+    tail: int
+    gate: Gate
 
 
 class RedisLog:
@@ -241,8 +248,7 @@ class RedisLog:
 
     async def tail(self) -> int:
         """Return the last position in the log, or 0 if it is empty."""
-        last = await self.client.xrevrange(self.names.log, count=1)
-        return int(last[0][0].partition(b"-")[0]) if last else 0
+        return _parse_tail(await self.client.xrevrange(self.names.log, count=1))
 
     async def outline(self) -> Outline:
         """Return the log's first position, last position and number of entries."""
@@ -262,8 +268,27 @@ class RedisLog:
     async def pending(self, service: str) -> int:
         """Return the number of inbox entries that a service has not consumed yet."""
         last = await self.client.hget(self.names.offsets, f"last:{service}")
-        consumed = await self.offset(service)
-        return int(last or 0) - int(consumed.partition("-")[0])
+        consumed = await self.client.hget(self.names.offsets, f"inbox:{service}")
+        return _parse_pending(last, consumed)
+
+    async def progress(self, services: Sequence[str]) -> _Progress:
+        """Return what :meth:`followed`, :meth:`pending`, :meth:`tail` and :meth:`gate` do, in one round trip."""
+        async with self.client.pipeline(transaction=False) as pipe:
+            pipe.hgetall(self.names.followed)
+            for service in services:
+                pipe.hget(self.names.offsets, f"last:{service}")
+                pipe.hget(self.names.offsets, f"inbox:{service}")
+            pipe.xrevrange(self.names.log, count=1)
+            pipe.info("server")
+            pipe.get(self.names.open)
+            followed, *offsets, last, info, opened_for = await pipe.execute()
+        counts = map(_parse_pending, offsets[::2], offsets[1::2])
+        return _Progress(
+            followed=_parse_followed(followed),
+            pending=dict(zip(services, counts, strict=True)),
+            tail=_parse_tail(last),
+            gate=_parse_gate(info, opened_for),
+        )
 
     async def drained(self, publisher: str) -> str:
         """Return the id of the last entry read from a publisher's stream."""
@@ -275,10 +300,7 @@ class RedisLog:
 
     async def followed(self) -> dict[str, int]:
         """Return the log position that each consumer has reached."""
-        return {
-            name.decode(): int(position)
-            for name, position in (await self.client.hgetall(self.names.followed)).items()
-        }
+        return _parse_followed(await self.client.hgetall(self.names.followed))
 
     async def backed_up(self) -> str | None:
         """Return the checkpoint (signed summary of the log) up to which the last backup reaches, or ``None`` without a backup."""
@@ -311,8 +333,7 @@ class RedisLog:
     async def gate(self) -> Gate:
         """Return the state of the gate that blocks writes to the log."""
         info = await self.client.info("server")
-        run_id = str(info["run_id"])
-        return Gate((await self.client.get(self.names.open) or b"").decode() == run_id, run_id)
+        return _parse_gate(info, await self.client.get(self.names.open))
 
     async def why_closed(self, followed: int) -> str | None:
         """
@@ -364,6 +385,25 @@ class RedisLog:
 
     async def _fetch_stream_offset(self, field: str) -> str:
         return (await self.client.hget(self.names.offsets, field) or b"0-0").decode()
+
+
+def _parse_pending(last: bytes | None, consumed: bytes | None) -> int:
+    return int(last or 0) - _position_from_stream_id(consumed or b"0-0")
+
+
+def _parse_followed(positions: dict[bytes, bytes]) -> dict[str, int]:
+    return {name.decode(): int(position) for name, position in positions.items()}
+
+
+def _parse_tail(last: list[Any]) -> int:
+    if not last:
+        return 0
+    return _position_from_stream_id(last[0][0])
+
+
+def _parse_gate(info: dict[str, Any], opened_for: bytes | None) -> Gate:
+    run_id = str(info["run_id"])
+    return Gate((opened_for or b"").decode() == run_id, run_id)
 
 
 def _parse_append_reply(reply: list[Any]) -> AppendAnswer:

@@ -42,7 +42,7 @@ MAIN_EVENTS: Final = (ReportSubmitted, VoteCast, ChairElected, PledgeSigned)
 COALESCE_SECONDS: Final = 0.5
 """The least time between two updates of the list. An entry after a quiet spell is shown at once."""
 FLOOD_ENTRIES: Final = 50
-FLOOD_SECONDS: Final = 3.0
+FLOOD_SECONDS: Final = 5.0
 """The time between two updates of more than ``FLOOD_ENTRIES`` each. Nobody reads that fast, and recording needs the CPU."""
 # Only this site's own scripts, and no inline one.
 _POLICY: Final = "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'"

@@ -3,7 +3,7 @@
 import { fetchInTime } from "./deadline.js";
 import { pause, whenVisible } from "./following.js";
 
-const EVERY_MS = 4000;
+const EVERY_MS = 5000;
 const STATUS_SECONDS = 10;
 const diagram = document.getElementById("flow");
 const numbers = new Intl.NumberFormat(document.documentElement.lang);
