@@ -406,7 +406,7 @@ class DisplayNames:
         match upcast(task.offer.data):
             case ScoreProtestedV3(unit=unit, criterion=criterion):
                 return unit, criterion
-            case ProtestResolvedV2(unit=unit, protest=name):
+            case ProtestResolvedV2(unit=unit, protest=name) if self.cycle:
                 row = find_protest(self._read, self.cycle, unit, name)
                 return (unit, row["criterion"]) if row and row["criterion"] else None
             case _:
