@@ -125,6 +125,12 @@ def _entrance(data, is_public):
         yield public
 
 
+async def _at(moment):
+    """Return at a moment of the simulated hall's timetable."""
+    while time.monotonic() < moment:
+        await asyncio.sleep(moment - time.monotonic())
+
+
 async def _hold_roll_call(root, url, kind, signers, opening, vote, *, loads_pages):
     """Open the roll call, let every unit send *vote*, and close it, until every phone has its screen of the result."""
     trusting = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -149,13 +155,15 @@ async def _hold_roll_call(root, url, kind, signers, opening, vote, *, loads_page
         following = [tasks.create_task(phone.follow(share)) for phone, share in shares.items()]
 
         # A step is never the first thing in a hall, so every phone is already waiting.
-        await asyncio.sleep(3)
+        await _at(time.monotonic() + 3)
         opened = time.monotonic()
         await chair.send(opening.type, opening.data, opening.time)
         button = max(await asyncio.gather(*(phone.has_button for phone in phones))) - opened
 
+        voting_began = time.monotonic()
+
         async def cast(phone):
-            await asyncio.sleep(VOTING_SECONDS * shares[phone])
+            await _at(voting_began + VOTING_SECONDS * shares[phone])
             if loads_pages:
                 await phone.open_voting_page()
             await phone.send(vote.type, vote.data, vote.time)

@@ -108,10 +108,11 @@ class PollingPhone(Phone):
     """The phone of release 0.10.0, which requests its whole screen every three seconds."""
 
     async def follow(self, share):
-        await asyncio.sleep(POLL_SECONDS * share)
+        delay = POLL_SECONDS * share
         while True:
+            await asyncio.sleep(delay)
             await self.refresh()
-            await asyncio.sleep(POLL_SECONDS)
+            delay = POLL_SECONDS
 
     def is_current(self):
         return True
