@@ -146,8 +146,8 @@ async def test_the_buttons_show_the_year_without_and_with_the_entry(desk):
         ]
     assert page.buttons == [position - 1, position]
     assert hidden == {"cum": "BVHTTDL/BGPB", "nam": "2020"}
-    assert f"/su-kien/{position}?" not in before.text
-    assert f"/su-kien/{position}?" in after.text
+    assert "Officers for 2021" not in before.text
+    assert "Officers for 2021" in after.text
     assert "Top of the ranking" in before.text
     assert not [link for link in Page.read(page.html).links if "as_of" in link]
 
