@@ -136,6 +136,8 @@ def _deadline_mail_line(read: ReadSnapshot, cycle: str, step: PendingStep, today
     label = terms.say(WORDS["step"][step.step].vi)
     if step.period:
         label = f"Báo cáo {terms.period(step.period)}"
+    elif step.returned:
+        label = "Bổ sung hồ sơ bị trả lại"
     elif step.step == "self-score" and find_rulebook(read, cycle) is None:
         label += ", sau khi có bảng điểm"
     return Item(

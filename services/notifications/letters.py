@@ -134,6 +134,10 @@ def describe_deadline(label: str, step: PendingStep, today: date) -> str:
     if step.empty:
         return f"{label}: bản gửi sau ngày {display_date(last_day)} được tính là nộp muộn"
     days = (last_day - today).days
+    if days < 0 and not step.overdue:
+        return (
+            f"{label}: hạn dự kiến ngày {display_date(last_day)}, có thể lùi khi công bố lịch nghỉ"
+        )
     remaining = "hôm nay" if days == 0 else f"còn {days} ngày"
     state = f"đã quá hạn {-days} ngày" if step.overdue else remaining
     return f"{label}: hạn cuối ngày {display_date(last_day)} ({state})"

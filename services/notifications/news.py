@@ -24,6 +24,7 @@ from services.notifications.rules import (
     code_of,
 )
 from services.notifications.store import mailed_events, notices
+from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.members import read_year_dates
@@ -31,6 +32,8 @@ from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.year.audiences import list_audience
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day, parse_instant, to_ms
+from thidua.contracts.ballots import DossierReturned
+from thidua.text import display_date
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -99,14 +102,25 @@ def _mail_lines_by_recipient(
         entry = entries.get(notice.position)
         if entry is None or not _is_recent_enough_to_mail(read, notice, entry):
             continue
+        text = _with_deadline(read, entry)
         item = Item(
-            heading=HEADINGS[notice.kind], text=entry.vi, link=notice.link, position=entry.position
+            heading=HEADINGS[notice.kind], text=text, link=notice.link, position=entry.position
         )
         for group in notice.audience:
             for owner in _resolve_audience_to_recipients(connection, read, group, entry):
                 if notice.kind == "key" or owner != code_of(entry.source):
                     items[owner].setdefault(entry.hash, item)
     return items
+
+
+def _with_deadline(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return an entry's sentence, followed by the last day for completing the dossier that it returns."""
+    if entry.type != DossierReturned.TYPE or entry.unit is None:
+        return entry.vi
+    owed = read_award_progress(read, entry.subject).dossiers.get(entry.unit)
+    if owed is None or owed.step != "complete" or owed.until is None:
+        return entry.vi
+    return f"{entry.vi.removesuffix('.')}. Hạn bổ sung: hết ngày {display_date(owed.until)}"
 
 
 def _is_recent_enough_to_mail(read: ReadSnapshot, notice: Any, entry: TimelineEntry) -> bool:

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.awards.awards import awards, notices
-from services.reporting.projections.awards.undecided import UndecidedProposal, undecided_proposals
+from services.reporting.projections.awards.progress_queries import (
+    preload_award_progress,
+    read_award_progress,
+)
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.officers.leadership import acting_officers, preload_officers
 from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.recording.records import record_responses
@@ -18,15 +20,10 @@ from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator, Sequence
+    from datetime import date
 
     from services.reporting.projections.year.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
-
-_WORK_BY_DOSSIER_STATE: Final = {
-    "submitted": "receive",
-    "received": "appraise",
-    "completed": "appraise",
-}
 
 
 class Chore(NamedTuple):
@@ -38,7 +35,10 @@ class Chore(NamedTuple):
 
 
 def count_pending_authority_tasks(
-    read: ReadSnapshot, cycles: Sequence[Cycle], idle: Container[Chore] = ()
+    read: ReadSnapshot,
+    cycles: Sequence[Cycle],
+    idle: Container[Chore] = (),
+    today: date | None = None,
 ) -> dict[str, Counter[str]]:
     """
     Count the items that wait for the authority by cycle and kind, with a fixed number of queries.
@@ -52,23 +52,21 @@ def count_pending_authority_tasks(
     running = [cycle for cycle in cycles if not cycle.closed]
     subjects = {cycle.cycle for cycle in running}
     work: dict[str, Counter[str]] = defaultdict(Counter)
-    undecided = undecided_proposals(read, subjects)
+    preload_award_progress(read, subjects)
     items = (
         *_unanswered_disputes(read, subjects),
-        *_pending_award_tasks(read, subjects, undecided, idle),
+        *_pending_award_tasks(read, subjects, idle, today),
         *_pending_officer_tasks(read, running, idle),
         *_years_to_open(read, cycles),
     )
     for subject, kind in items:
         work[subject][kind] += 1
-    for subject in _finished_years(read, subjects - work.keys(), undecided):
+    for subject in _finished_years(read, subjects - work.keys(), today):
         work[subject]["close"] = 1
     return dict(work)
 
 
-def _finished_years(
-    read: ReadSnapshot, subjects: set[str], undecided: Sequence[UndecidedProposal]
-) -> set[str]:
+def _finished_years(read: ReadSnapshot, subjects: set[str], today: date | None) -> set[str]:
     """Return the cycles whose cluster has reported, and in which no proposal can still be decided."""
     reports = read.values(milestones, "cycle", cycle=subjects, milestone="cluster-report")
     reported = {cycle for (cycle,) in reports}
@@ -76,8 +74,11 @@ def _finished_years(
         return set()
     states = read.values(conferences, "cycle", "state", cycle=reported)
     meeting = {cycle for cycle, state in states if state != "closed"}
-    # A suspension only postpones the decision.
-    waiting = {one.cycle for one in undecided if one.obstacle in {None, "suspended"}}
+    waiting = {
+        cycle
+        for cycle in reported
+        if any(one.is_open for one in read_award_progress(read, cycle, today).awards.values())
+    }
     return reported - meeting - waiting
 
 
@@ -104,22 +105,22 @@ def _unanswered_disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tup
 def _pending_award_tasks(
     read: ReadSnapshot,
     subjects: set[str],
-    undecided: Sequence[UndecidedProposal],
     idle: Container[Chore],
+    today: date | None,
 ) -> Iterator[tuple[str, str]]:
-    waiting = {(one.cycle, one.unit) for one in undecided}
-    awardable = Counter((one.cycle, one.unit) for one in undecided if one.obstacle is None)
-    decided = set(read.values(awards, "cycle", "unit", cycle=subjects))
-    for cycle, unit, state, appraisal in read.values(
-        dossiers, "cycle", "unit", "state", "appraisal", cycle=subjects
-    ):
-        if (cycle, unit) in decided and (cycle, unit) not in waiting:
-            continue
-        work = _WORK_BY_DOSSIER_STATE.get(state)
-        if work and Chore(cycle, work, unit) not in idle:
-            yield cycle, work
-        elif work or appraisal == "qualified":
-            yield from [(cycle, "decide")] * awardable[cycle, unit]
+    for cycle in subjects:
+        progress = read_award_progress(read, cycle, today)
+        busy = set()
+        for unit, owed in progress.dossiers.items():
+            if owed.by == "unit":
+                busy.add(unit)
+            elif Chore(cycle, owed.step, unit) not in idle:
+                busy.add(unit)
+                yield cycle, owed.step
+        for (unit, _), award in progress.awards.items():
+            if award.is_awaited and unit not in busy:
+                yield cycle, "decide"
+    decided = {(row["cycle"], row["unit"]) for row in read.preload(awards, "cycle", subjects)}
     notified = read.values(notices, "cycle", "unit", cycle=subjects)
     for cycle, _ in decided.difference(notified):
         yield cycle, "notify"

@@ -15,6 +15,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._award_progress import NO_AWARDS, YearProgress
 from thidua.deciding._joining import fell_due_before
 from thidua.deciding._pledge import target_applies
 
@@ -55,7 +56,8 @@ class Cell:
     ``empty`` marks a report without text, figures or files, which is submitted, and ``due`` while its content is awaited. ``period`` is
     the code of a cluster's own reporting period. ``before_joining`` marks a step that fell due before the unit
     joined, and so has no deadline for it. ``after_leaving`` marks one that had not fallen due when the unit
-    left or merged.
+    left or merged. ``returned`` marks a dossier that was sent back and not completed; ``until`` is then the last day
+    for completing it. A ``missed`` step that is not ``due`` can no longer be made up.
     """
 
     step: str
@@ -70,6 +72,7 @@ class Cell:
     period: str | None = None
     before_joining: bool = False
     after_leaving: bool = False
+    returned: bool = False
 
     @property
     def is_exempt(self) -> bool:
@@ -79,7 +82,9 @@ class Cell:
     @property
     def is_awaited(self) -> bool:
         """Whether the unit still owes the step, or the content of its report."""
-        return self.state in OUTSTANDING or (self.empty and self.due)
+        if self.state == "missed" or self.empty:
+            return self.due
+        return self.state == "open"
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +109,8 @@ class PendingStep:
     An outstanding step, with its deadline (if any) and the units that have not completed it.
 
     An empty ``units`` list means that the cluster's chair must act. An overdue step is also ``due``.
-    ``empty`` means that the units have submitted the report, and owe only its content.
+    ``empty`` means that the units have submitted the report, and owe only its content. ``returned`` means that they
+    must complete a dossier that was sent back.
     """
 
     step: str
@@ -114,6 +120,7 @@ class PendingStep:
     due: bool = False
     period: str | None = None
     empty: bool = False
+    returned: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,9 +150,11 @@ class Board:
     extensions: list[Extension] = field(default_factory=list)
 
     def headings(self) -> list[Cell]:
-        """Return a cell for each step and period that has the cluster's deadline, which a new member's may lack."""
+        """Return a cell for each step and period that has the cluster's deadline, which a new member or a returned dossier may lack."""
         columns = zip(*([*row.cells, *row.periods] for row in self.rows), strict=True)
-        return [min(column, key=lambda cell: cell.before_joining) for column in columns]
+        return [
+            min(column, key=lambda cell: cell.before_joining or cell.returned) for column in columns
+        ]
 
     def count_completed(self, step: str) -> int:
         """Return the number of units that have completed *step*."""
@@ -187,7 +196,7 @@ class CycleRecords:
     period_reports: Mapping[tuple[str, str], Row] = field(default_factory=dict)
     milestones: Mapping[str, str] = field(default_factory=dict)
     teams: Sequence[Row] = ()
-    proposed: Collection[str] = ()
+    awards: YearProgress = NO_AWARDS
     suspended: Collection[str] = ()
     shortcomings: Sequence[tuple[str, str | None]] = ()
     extensions: Sequence[Extension] = ()
@@ -202,6 +211,11 @@ class CycleRecords:
     """The first day of each unit that joined during the year."""
     needs_registration: bool = False
     """Whether such a unit must register even if the deadline has passed."""
+
+    @property
+    def proposed(self) -> set[str]:
+        """The units that the cluster proposed for an award."""
+        return {unit for unit, _ in self.awards.facts.proposals}
 
     @property
     def is_settled(self) -> bool:
@@ -350,18 +364,36 @@ def _build_unit_step_cell(
 ) -> Cell:
     row = records.steps.get((unit, step))
     cell = _build_cell(step, row, schedule)
+    if step == "dossier":
+        return _with_dossier_progress(records, unit, cell)
     if row is not None and row.get("empty"):
         is_scoring_open = not records.is_closed and records.accepts(step)
         is_replaceable = is_scoring_open and unit not in records.former
         return replace(cell, empty=True, due=is_replaceable)
     if row is not None:
         return cell
-    if step == "dossier" and not records.proposed:
-        # No dossier is late before the cluster has made its first proposal.
-        return replace(cell, state="open", due=False)
     if _is_step_waived(records, unit, step, schedule):
         return replace(cell, state="not-needed", due=False)
     return cell
+
+
+def _with_dossier_progress(records: CycleRecords, unit: str, cell: Cell) -> Cell:
+    """Return the cell of a dossier according to what the unit still owes on its way to an award."""
+    progress = records.awards
+    if last_day := progress.lapsed.get(unit):
+        return replace(cell, state="missed", until=last_day.isoformat(), due=False, returned=True)
+    owed = progress.dossiers.get(unit)
+    if owed and owed.step == "complete":
+        until = owed.until.isoformat() if owed.until else None
+        return replace(cell, state="open", until=until, due=True, returned=True)
+    if owed or cell.state not in OUTSTANDING:
+        return cell
+    if not records.proposed:
+        # No dossier is late before the cluster has made its first proposal.
+        return replace(cell, state="open", due=False)
+    if cell.state == "missed" and unit in records.proposed and not progress.facts.awards_of(unit):
+        return replace(cell, due=False)
+    return replace(cell, state="not-needed", due=False)
 
 
 def _since_joining(records: CycleRecords, unit: str, cell: Cell) -> Cell:
@@ -422,8 +454,6 @@ def _waive_if_needless(records: CycleRecords, cell: Cell) -> Cell:
 
 def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _StepSchedule) -> bool:
     match step:
-        case "dossier":
-            return unit not in records.proposed
         case "self-score" | "cross-check" if (unit, "agreed-scores") in records.steps:
             return True
         case "cross-check":
@@ -438,7 +468,15 @@ def _group_units_by_step(cells: Iterable[tuple[str, PendingStep]]) -> Iterator[P
     """Merge pending steps that differ only in their unit into one step that lists all those units."""
     merged: dict[tuple[object, ...], PendingStep] = {}
     for unit, step in cells:
-        key = (step.step, step.period, step.until, step.overdue, step.due, step.empty)
+        key = (
+            step.step,
+            step.period,
+            step.until,
+            step.overdue,
+            step.due,
+            step.empty,
+            step.returned,
+        )
         units = merged.setdefault(key, step).units
         if unit not in units:
             units.append(unit)
@@ -453,7 +491,14 @@ def _pending_unit_steps(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
         (
             unit,
             PendingStep(
-                cell.step, cell.until, [], cell.state == "missed", cell.due, cell.period, cell.empty
+                cell.step,
+                cell.until,
+                [],
+                cell.state == "missed",
+                cell.due,
+                cell.period,
+                cell.empty,
+                cell.returned,
             ),
         )
         for column in columns

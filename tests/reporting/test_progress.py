@@ -11,6 +11,7 @@ from services.reporting.stages import cycle_stages
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import Organisation, Period
 from thidua.contracts.rulebook import Deadlines
+from thidua.deciding._award_progress import AwardFacts, award_progress
 
 CYCLE = "BO/CUM/2020"
 RX = "2020-03-01T01:00:00.000Z"
@@ -159,7 +160,8 @@ def test_the_cluster_report_is_awaited_until_the_year_is_closed(deadlines):
     [({"AA"}, {"award"}, "done"), ({"AA"}, set(), "gap"), (set(), set(), "skipped")],
 )
 def test_a_closed_year_ends_its_awards_without_a_notice(proposed, reached, state):
-    board = progress("2021-01-15", proposed=proposed, is_closed=True)
+    facts = AwardFacts(None, 1, proposals=[(unit, "co") for unit in proposed])
+    board = progress("2021-01-15", awards=award_progress(facts, date(2021, 1, 15)), is_closed=True)
     assert cycle_stages(board, {"conference-closed", *reached}, closed=True)[-1] == (
         "awards",
         state,

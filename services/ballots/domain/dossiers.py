@@ -18,8 +18,8 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._awards import late_dossier_refusal
 from thidua.deciding._rule_versions import WORKING_DAYS_NEED_CALENDAR_SINCE
-from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
@@ -232,12 +232,8 @@ def _late_completion_refusal(limit: date, context: EventContext) -> Refused:
 
 
 def check_submitted_in_time(dossier: Dossier, context: EventContext) -> Refused | None:
-    """Refuse a dossier that missed the deadline, by its postmark or receipt date as the regulation specifies."""
-    deadline = context.regulation.deadlines.dossier if context.regulation is not None else None
-    if deadline is None:
-        return None
-    day = dossier.postmark if deadline.counts == "sent" else dossier.received_on
-    return missed_deadline_refusal(context.regulation, "dossier", day)
+    """Refuse a dossier that missed the year's deadline."""
+    return late_dossier_refusal(context.regulation, dossier.postmark, dossier.received_on)
 
 
 def evolve(cycle: Cycle, event: Event) -> Cycle:

@@ -17,12 +17,11 @@ from thidua.contracts.organisation import Organisation
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
-from thidua.deciding._awards import needs_council
+from thidua.deciding._awards import is_answered, needs_council, uses_quota
 from thidua.deciding._rule_versions import (
     CHAIR_SUCCESSION_SINCE,
     COMMENDATIONS_USE_QUOTA_SINCE,
     MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
-    QUOTA_COUNTS_ONLY_UNITS_SINCE,
     RANKED_FORMER_MEMBERS_CONTEND_SINCE,
     REFUSED_PROPOSAL_FREES_PLACE_SINCE,
 )
@@ -147,8 +146,14 @@ class EventContext:
 
     @property
     def undecided_proposals(self) -> set[UnitTitle]:
-        """The proposals that still await the authority's decision."""
-        return set(self.active_proposals) - self.decisions.awards.keys()
+        """The proposals that still await the authority's decision. The award of a title that excludes one answers it."""
+        awards = self.decisions.awards
+        titles = self.titles
+        return {
+            (unit, title)
+            for unit, title in set(self.active_proposals) - awards.keys()
+            if not is_answered(titles, title, (held for code, held in awards if code == unit))
+        }
 
     def is_decided(self, unit: str) -> bool:
         """Return whether the authority has decided on all that was proposed for *unit*, so that its dossier no longer matters."""
@@ -229,15 +234,8 @@ class EventContext:
         )
 
     def uses_quota(self, title: str, who: Holder) -> bool:
-        """
-        Return whether commending a recipient of the kind *who* takes a place in the quota of *title*.
-
-        From version 4, the quota of a title that units can receive counts only units.
-        """
-        is_for_units = title in self.titles and self.titles[title].may_be_held_by("unit")
-        return self.version >= COMMENDATIONS_USE_QUOTA_SINCE and (
-            who == "unit" or not is_for_units or self.version < QUOTA_COUNTS_ONLY_UNITS_SINCE
-        )
+        """Return whether commending a recipient of the kind *who* takes a place in the quota of *title*."""
+        return uses_quota(self.titles.get(title), who, self.version)
 
     @property
     def contenders(self) -> tuple[str, ...]:

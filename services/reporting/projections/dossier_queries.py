@@ -7,25 +7,23 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.awards.undecided import undecided_proposals
+from services.reporting.projections.awards.progress_queries import (
+    preload_award_progress,
+    read_award_progress,
+)
 from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.rulebook.rules import (
-    calendar_years,
-    cycle_regulation,
-    holidays,
-    make_up_workdays,
-)
 from services.reporting.projections.year.board import last_valid_day
 from thidua.clock import local_day, parse_instant
-from thidua.deciding.working_days import add_working_days, unpublished_year
 
 if TYPE_CHECKING:
+    from collections.abc import Collection
     from datetime import datetime
 
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.rulebook import WorkingDays
+    from thidua.deciding._award_progress import DossierFacts, WorkingCalendar
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,12 +72,10 @@ class Dossier:
 
 def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> list[Dossier]:
     """Return a cycle's dossiers at *now*, which defaults to the time of the last log entry."""
-    authority, _, year = cycle.split("/")
-    rules = cycle_regulation(read, cycle)
-    days_off, worked_days = holidays(read, authority), make_up_workdays(read, authority)
-    published = calendar_years(read, authority)
     moment = now or last_arrival_time(read)
-    today = local_day(moment) if moment else date(int(year), 1, 1)
+    today = local_day(moment) if moment else date.min
+    progress = read_award_progress(read, cycle, today)
+    rules = progress.facts.regulation
     decisions: dict[str, str] = {}
     notice_dates: dict[str, str] = {}
     awards = read_awards(read, cycle)
@@ -90,7 +86,7 @@ def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -
             notice_dates[award.unit] = award.notified_on
     voted_on: dict[str, str] = {}
     # No decision is due on a proposal that was rejected or refused.
-    awardable = {one.unit for one in undecided_proposals(read, {cycle}) if one.obstacle is None}
+    awardable = {unit for (unit, _), one in progress.awards.items() if one.is_awaited}
     for council_vote in awards.council:
         for unit in awardable.union(decisions).intersection(council_vote["votes"]):
             voted_on[unit] = min(voted_on.get(unit, "9999"), council_vote["held_on"])
@@ -98,9 +94,11 @@ def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -
     counts = deadline.counts if deadline else "received"
     results = []
     for row in read.rows(dossiers, cycle=cycle):
-        calculator = _DeadlineCalculator(today, days_off, worked_days, published)
+        calculator = _DeadlineCalculator(today, progress.facts.calendar)
         if rules is not None:
-            calculator.add_appraisal_deadlines(row, rules.working_days)
+            facts = progress.facts.dossiers[row["unit"]]
+            appraised = _local_date(row["appraised"])
+            calculator.add_appraisal_deadlines(facts, appraised, rules.working_days)
             decided, notified = decisions.get(row["unit"]), notice_dates.get(row["unit"])
             calculator.add_decision_deadlines(
                 voted_on.get(row["unit"]), decided, notified, rules.working_days
@@ -109,35 +107,52 @@ def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -
     return results
 
 
+def dossiers_awaiting_authority(
+    read: ReadSnapshot, cycles: Collection[str], today: date
+) -> list[tuple[str, Dossier]]:
+    """Return the dossiers that the authority must receive or appraise, each with its cycle and without its deadlines."""
+    preload_award_progress(read, cycles)
+    waiting = []
+    for cycle in cycles:
+        rows = {row["unit"]: row for row in read.rows(dossiers, cycle=cycle)}
+        for unit, owed in read_award_progress(read, cycle, today).dossiers.items():
+            if owed.by == "authority":
+                waiting.append((cycle, _build_dossier(rows[unit], None, "received", [])))
+    return waiting
+
+
+def count_dossiers(read: ReadSnapshot, cycles: set[str]) -> int:
+    """Return the number of dossiers that were submitted in *cycles*."""
+    return read.count(dossiers, cycle=cycles)
+
+
+def unreceived_dossiers(read: ReadSnapshot, cycles: set[str]) -> list[tuple[str, str, int]]:
+    """Return the cycle, unit and log position of each dossier whose receipt is not recorded."""
+    return read.values(dossiers, "cycle", "unit", "position", cycle=cycles, state="submitted")
+
+
 class _DeadlineCalculator:
     """A calculator that collects the working-day deadlines of one dossier."""
 
-    def __init__(
-        self,
-        today: date,
-        days_off: frozenset[date],
-        worked_days: frozenset[date],
-        published: frozenset[int],
-    ) -> None:
+    def __init__(self, today: date, calendar: WorkingCalendar) -> None:
         self.today = today
-        self.days_off = days_off
-        self.worked_days = worked_days
-        self.published = published
+        self.calendar = calendar
         self.limits: list[DossierDeadline] = []
 
-    def add_appraisal_deadlines(self, row: Row, days: WorkingDays) -> None:
+    def add_appraisal_deadlines(
+        self, dossier: DossierFacts, appraised: str | None, days: WorkingDays
+    ) -> None:
         """Add the deadlines from the receipt of the dossier to its appraisal."""
-        received, returned_on = row["received_on"], _local_date(row["returned"])
-        if received is None:
+        if dossier.received_on is None:
             return
-        if returned_on:
-            self.add_deadline("return", "authority", received, days.return_within, returned_on)
-            self.add_deadline(
-                "complete", "unit", returned_on, days.complete_within, _local_date(row["completed"])
-            )
-        complete = _local_date(row["completed"]) if returned_on else received
+        received = dossier.received_on.isoformat()
+        complete: str | None = received
+        if dossier.returned_on:
+            returned = dossier.returned_on.isoformat()
+            complete = dossier.completed_on.isoformat() if dossier.completed_on else None
+            self.add_deadline("return", "authority", received, days.return_within, returned)
+            self.add_deadline("complete", "unit", returned, days.complete_within, complete)
         if complete:
-            appraised = _local_date(row["appraised"])
             self.add_deadline("appraise", "authority", complete, days.appraise_within, appraised)
 
     def add_decision_deadlines(
@@ -155,10 +170,8 @@ class _DeadlineCalculator:
 
         The argument *within* is the number of days, and *since* is the start date.
         """
-        first = date.fromisoformat(since)
-        last = add_working_days(first, within, self.days_off, self.worked_days)
+        last, missing = self.calendar.period(date.fromisoformat(since), within)
         until = last.isoformat()
-        missing = unpublished_year(first, last, self.published)
         late = missing is None and (done or self.today.isoformat()) > until
         self.limits.append(DossierDeadline(step, by, until, done, late, missing))
 

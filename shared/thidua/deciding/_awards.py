@@ -8,14 +8,20 @@ from fractions import Fraction
 from math import ceil
 from typing import TYPE_CHECKING
 
-from thidua.deciding._rule_versions import SUSPENDED_UNIT_NOT_AWARDED_SINCE
+from thidua.deciding._rule_versions import (
+    COMMENDATIONS_USE_QUOTA_SINCE,
+    QUOTA_COUNTS_ONLY_UNITS_SINCE,
+    SUSPENDED_UNIT_NOT_AWARDED_SINCE,
+)
+from thidua.deciding.deadlines import missed_deadline_refusal
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from thidua.contracts.ballots import CouncilVoted
-    from thidua.contracts.rulebook import Council, Title
+    from thidua.contracts.rulebook import Council, Holder, Title, TitleV3
     from thidua.contracts.units import RegulationIssuedV4
+    from thidua.deciding.judge import Refused
     from thidua.deciding.registry import Registry
 
 
@@ -76,6 +82,34 @@ def excluding_title(titles: Mapping[str, Title], title: Title, held: Iterable[st
         if other in title.excludes or (other in titles and title.code in titles[other].excludes):
             return other
     return None
+
+
+def is_answered(titles: Mapping[str, Title], proposed: str, awarded: Iterable[str]) -> bool:
+    """Return whether a unit was *awarded* a title that excludes the one for which it was *proposed*."""
+    return proposed in titles and excluding_title(titles, titles[proposed], awarded) is not None
+
+
+def uses_quota(title: TitleV3 | None, who: Holder, version: int) -> bool:
+    """
+    Return whether commending a recipient of the kind *who* takes a place in the quota of *title*.
+
+    From version 4, the quota of a title that units can receive counts only units.
+    """
+    is_for_units = title is not None and title.may_be_held_by("unit")
+    return version >= COMMENDATIONS_USE_QUOTA_SINCE and (
+        who == "unit" or not is_for_units or version < QUOTA_COUNTS_ONLY_UNITS_SINCE
+    )
+
+
+def late_dossier_refusal(
+    regulation: RegulationIssuedV4 | None, postmark: date | None, received_on: date | None
+) -> Refused | None:
+    """Refuse a dossier that missed the deadline, by its postmark or receipt date as the regulation specifies."""
+    deadline = regulation.deadlines.dossier if regulation is not None else None
+    if deadline is None:
+        return None
+    day = postmark if deadline.counts == "sent" else received_on
+    return missed_deadline_refusal(regulation, "dossier", day)
 
 
 def suspension_bars_award(

@@ -401,6 +401,13 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     },
     "award state": {
         "proposed": ("Đề nghị, chờ quyết định", "Proposed, to be decided"),
+        "approved": (
+            "Hội đồng tán thành, chờ quyết định",
+            "Approved by the council, to be decided",
+        ),
+        "postponed": ("Đề nghị, tạm dừng xét", "Proposed, on hold"),
+        "rejected": ("Đề nghị, chưa đủ điều kiện tặng", "Proposed, but cannot be awarded"),
+        "answered": ("Được tặng hình thức khác", "Answered with another title"),
         "decided": ("Đã tặng", "Awarded"),
         "refused": ("Không tặng", "Refused"),
         "revoked": ("Đã thu hồi", "Revoked"),
@@ -411,6 +418,16 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
             "hồ sơ được thẩm định là chưa đủ điều kiện",
             "the dossier was appraised as not qualified",
         ),
+        "not-completed": (
+            "hồ sơ bị trả lại không được bổ sung đúng hạn",
+            "the returned dossier was not completed in time",
+        ),
+        "late-dossier": ("hồ sơ gửi quá hạn", "the dossier missed the deadline"),
+        "regulation": (
+            "quy định của năm không có hình thức này cho đơn vị",
+            "the year's regulation has no such title for a unit",
+        ),
+        "quota": ("đã tặng đủ số lượng quy định", "the title's quota is used up"),
         "council": (
             "không đủ số phiếu tán thành của Hội đồng",
             "too few of the council voted in favour",

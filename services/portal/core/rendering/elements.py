@@ -27,7 +27,14 @@ if TYPE_CHECKING:
 
 _MAX_SHORT_TEXT: Final = 160
 _MAX_FILE_NAME: Final = 150
-_AWARD_STATUSES: Final = {"decided": "success", "proposed": "info", "downgraded": "warning"}
+_AWARD_STATUSES: Final = {
+    "decided": "success",
+    "proposed": "info",
+    "approved": "info",
+    "postponed": "warning",
+    "answered": "warning",
+    "downgraded": "warning",
+}
 _RECORD_STATUSES: Final = {"confirmed": "success", "disputed": "error", "upheld": "warning"}
 
 

@@ -27,7 +27,6 @@ from services.portal.core.rendering.fragments import (
 )
 from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
-from services.reporting.projections.awards.undecided import award_obstacles
 from services.reporting.projections.log.timeline_sentences import publisher_display_name
 from services.reporting.projections.recording.records import (
     Record,
@@ -64,7 +63,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.rendering.fragments import Fragment, Part
     from services.reporting.outdated_marks import OutdatedResult
-    from services.reporting.progress import PendingStep
+    from services.reporting.progress import Cell, PendingStep
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.snapshot import ReadSnapshot
@@ -202,27 +201,32 @@ class Formatter:
         """Return the name of the task that is left after a *report* was submitted without content."""
         return f"{report} ({self.t('đã nộp, cần bổ sung nội dung', 'submitted, but its content is awaited')})"
 
+    def returned_dossier_name(self) -> str:
+        """Return the name of the task that is left after a dossier was sent back."""
+        return self.t("Bổ sung hồ sơ bị trả lại", "Completion of the returned dossier")
+
+    def returned_note(self, cell: Cell) -> str:
+        """Return the note beside a dossier that was sent back, with the last day for completing it."""
+        note = self.t("trả lại để bổ sung", "returned for completion")
+        if cell.until is None:
+            return note
+        return f"{note}, {self.t('hạn', 'until')} {self.format_date(cell.until)}"
+
     def pending_step_name(self, step: PendingStep) -> str:
         """Return the name of an outstanding step in the cluster's own terms."""
         if step.period:
             return self.terms.period(step.period)
+        if step.returned:
+            return self.returned_dossier_name()
         if step.empty:
             return self.content_task_name(self.label("step", step.step))
         return self.label("step", step.step)
 
     def award_obstacle(self, award: Award) -> str:
-        """Return why an undecided proposal of this formatter's cycle cannot be awarded, or nothing."""
-        if award.state != "proposed":
-            return ""
-        if obstacle := self._award_obstacles.get((award.unit, award.award)):
+        """Return why an undecided proposal cannot be awarded, or nothing."""
+        if obstacle := award.progress.obstacle:
             return self.label("award obstacle", obstacle)
         return ""
-
-    @cached_property
-    def _award_obstacles(self) -> dict[tuple[str, str], str]:
-        if self._read is None or self._record_subject is None:
-            return {}
-        return award_obstacles(self._read, self._record_subject)
 
     def outdated_vote(self, cycle: str, ballot: str) -> str:
         """Return the mark that stands beside the result of an outdated vote, or nothing if it is current."""

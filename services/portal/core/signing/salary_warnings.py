@@ -10,8 +10,7 @@ from services.portal.core.desk.tasks import task_name
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
-from services.reporting.projections.awards.awards import awards
-from services.reporting.projections.commendations import commendations
+from services.reporting.projections.awards.award_queries import rewards_in_force
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import BaseSalarySet
 from thidua.deciding.frozen import replace
@@ -78,16 +77,12 @@ def _repriced_rewards(request: DeskRequest, before: Registry, after: Registry) -
         return ""
     formatter = request.formatter
     names = []
-    for table in (awards, commendations):
-        for row in request.read.rows(table, state="decided"):
-            if not row["reward"] or parse_subject(row["cycle"]).authority != before.authority:
-                continue
-            day = date.fromisoformat(row["decided_on"])
-            if before.salary(day) != after.salary(day):
-                title = formatter.for_cycle(row["cycle"]).title_or_office_name(row["award"])
-                names.append(
-                    f"{title}, {formatter.name(row['unit'])} ({row['decision']}, {formatter.money(row['reward'])})"
-                )
+    for reward in rewards_in_force(request.read, before.authority):
+        if before.salary(reward.decided_on) != after.salary(reward.decided_on):
+            title = formatter.for_cycle(reward.cycle).title_or_office_name(reward.title)
+            names.append(
+                f"{title}, {formatter.name(reward.unit)} ({reward.decision}, {formatter.money(reward.amount)})"
+            )
     staff = formatter.t("Khen thưởng cá nhân, tập thể", "Staff titles")
     for one in before._honours_in_force():
         salary = after.salary(one.decided_on)

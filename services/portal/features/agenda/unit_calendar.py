@@ -70,7 +70,7 @@ class _CycleCalendarBuilder:
         if not row:
             return
         for cell in (*row.cells, *row.periods):
-            is_done = not cell.is_awaited
+            is_done = not cell.is_awaited and cell.state != "missed"
             # Another unit does the cross-check, and only a proposed unit has a dossier.
             is_others = cell.step == "cross-check" or (
                 cell.step == "dossier" and not (is_done or cell.due)
@@ -82,6 +82,8 @@ class _CycleCalendarBuilder:
             )
             if cell.empty and not is_done:
                 name = words.content_task_name(name)
+            if cell.returned:
+                name = words.returned_dossier_name()
             key = f"step/{cell.step}/{cell.period or ''}"
             yield self._build_deadline_entry(
                 key, name, date.fromisoformat(cell.until), is_done=is_done

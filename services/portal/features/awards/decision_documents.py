@@ -10,10 +10,12 @@ from services.portal.core.documents.blocks import (
     SHORT_BLANK,
     Annex,
     Column,
+    DraftingInstruction,
     Paragraph,
     Table,
 )
 from services.portal.core.documents.body import assemble_document, list_with_introduction
+from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.decisions import closing_articles, reward_clause
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.meetings import cite_minutes
@@ -22,10 +24,12 @@ from services.portal.core.documents.signers import signer_title_for_organisation
 from services.portal.core.documents.subjects import YEAR
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
 from services.portal.features.conference.minutes import proposing_conference
-from services.reporting.projections.awards.undecided import award_obstacles, undecided_proposals
+from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.progress_queries import read_award_progress
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from datetime import date
 
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
@@ -46,9 +50,9 @@ def decision_label(data: DocumentData, code: str) -> str:
 def left_out_notes(data: DocumentData) -> Iterator[str]:
     """Say which proposed units a draft leaves out, and why. For the whole year, cover every title."""
     formatter = data.formatter
-    obstacles = award_obstacles(data.read, data.cycle)
-    for (unit, title), obstacle in obstacles.items():
-        if data.about == YEAR or _is_draft_of(data, title):
+    for (unit, title), progress in read_award_progress(data.read, data.cycle).awards.items():
+        obstacle = progress.obstacle
+        if obstacle and (data.about == YEAR or _is_draft_of(data, title)):
             award = formatter.title_or_office_name(title)
             name = data.unit_full_name(unit)
             lead = formatter.t("Không đưa vào dự thảo quyết định", "Left out of the draft decision")
@@ -57,22 +61,23 @@ def left_out_notes(data: DocumentData) -> Iterator[str]:
 
 def _is_draft_of(data: DocumentData, title: str) -> bool:
     first = _awards_by_decision(data)[data.about][0]
-    return first.award == title and first.state == "proposed"
+    return first.award == title and first.progress.is_awaited
 
 
 def _awards_by_decision(data: DocumentData) -> dict[str, list[Award]]:
     """Group the awards by title and decision, so that a draft decision does not repeat the awards and rewards of an earlier one."""
     titles: dict[str, dict[str | None, list[Award]]] = {}
-    obstacles = award_obstacles(data.read, data.cycle)
-    for award in sorted(data.awards, key=lambda award: award.decision_position or sys.maxsize):
-        if award.state != "refused" and (award.unit, award.award) not in obstacles:
+    awards_of_year = read_awards(data.read, data.cycle)
+    listed = [*awards_of_year.rows, *awards_of_year.approved]
+    for award in sorted(listed, key=lambda award: award.decision_position or sys.maxsize):
+        if award.progress.is_awaited or award.state in {"decided", "revoked", "downgraded"}:
             titles.setdefault(award.award, {}).setdefault(award.decision, []).append(award)
     return {
         # A corrected decision moves in the log, so its recipients keep the order of the proposals.
-        title if number == 1 else f"{title}-lan-{number}": sorted(awards, key=data.awards.index)
+        title if number == 1 else f"{title}-lan-{number}": sorted(awards, key=listed.index)
         for title, decisions in titles.items()
         for number, awards in enumerate(decisions.values(), 1)
-        if any(award.state in ("proposed", "decided") for award in awards)
+        if any(award.progress.is_awaited or award.paid for award in awards)
     }
 
 
@@ -80,10 +85,10 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     """Build a draft decision on one title, with the recipients and their rewards in an annex if there are several."""
     awards = _awards_by_decision(data)[data.about]
     code = awards[0].award
-    data = data.as_of_date(awards[0].decided_on or awards[-1].proposed)
-    if not awards[0].decided_on:
-        data = _not_before_council(data, code)
-        data = as_of_typed_date(data)
+    if awards[0].decided_on:
+        data = data.as_of_date(awards[0].decided_on)
+    else:
+        data = as_of_typed_date(data.as_of_date(_earliest_signing_day(data, awards)))
     title, issuer = data.formatter.title_or_office_name(code), data.other_awarding_body(code)
     due = reward_due(data, code)
     # A regulation without an amount has the multiple 0, which says nothing about what the law grants.
@@ -96,6 +101,8 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
     if len(set(rewards)) == 1:
         amount = f"là {reward_clause(rewards[0])}"
     notices = data.unknown_issuer_notices([code])
+    if not awards[0].decided_on:
+        notices += _conflict_notices(data, code)
     if due and awards[0].reward is None:
         notices += salary_notices(data)
         amount += salary_clause(data)
@@ -158,7 +165,7 @@ def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> st
         return f"{data.cluster_name} và Hội đồng Thi đua - Khen thưởng"
     if issuer != data.cluster_name:
         return signer_title_for_organisation(data.authority_name).in_full
-    if held := proposing_conference(data, awards[0]):
+    if awards[0].proposal_position and (held := proposing_conference(data, awards[0])):
         return f"Hội nghị tại Biên bản {cite_minutes(data, held)}"
     return data.apply_cluster_terms("các đơn vị trong Cụm")
 
@@ -174,11 +181,32 @@ def _replaced_awards(data: DocumentData, awards: list[Award]) -> Iterator[Paragr
             )
 
 
-def _not_before_council(data: DocumentData, title: str) -> DocumentData:
-    """Move a draft forward to the council's vote, because the judge refuses a decision that is dated earlier."""
-    undecided = undecided_proposals(data.read, {data.cycle})
-    days = [one.voted_on for one in undecided if one.title == title and one.voted_on]
-    return data.as_of_date(max([data.document_date, *days]))
+def _earliest_signing_day(data: DocumentData, awards: list[Award]) -> date:
+    """Return the day of a draft's last proposal or council vote, because the judge refuses an earlier decision."""
+    votes = read_award_progress(data.read, data.cycle).facts.votes
+    days = [to_day(award.proposed) for award in awards if award.proposed]
+    pairs = ((award.unit, award.award) for award in awards)
+    days += [votes[pair].held_on for pair in pairs if pair in votes]
+    return max(days)
+
+
+def _conflict_notices(data: DocumentData, title: str) -> Iterator[DraftingInstruction]:
+    """Warn if the judge would accept each award of a draft, but not all of them together with the other drafts."""
+    progress = read_award_progress(data.read, data.cycle)
+    units = progress.awaited_units(title)
+    name = data.formatter.title_or_office_name
+    places = progress.facts.places_left(title)
+    if places is not None and len(units) > places:
+        yield DraftingInstruction(
+            f"Dự thảo có {len(units)} tập thể, vượt số lượng còn được tặng {name(title)} là {places}. "
+            "Phải bớt tập thể hoặc điều chỉnh số lượng trước khi ký."
+        )
+    for unit in data.sort_as_listed(units):
+        if other := progress.competing_title(unit, title):
+            yield DraftingInstruction(
+                f"{data.unit_full_name(unit)} cũng có tên trong dự thảo quyết định tặng {name(other)}. "
+                "Hai hình thức này không được tặng cùng năm; chỉ giữ đơn vị trong một quyết định."
+            )
 
 
 def _recipient_table(

@@ -49,7 +49,6 @@ from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.statistics import awards_only_imported
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossier_queries import list_dossiers
-from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from thidua.contracts._subject import parse_subject
 
@@ -60,6 +59,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
+    from thidua.deciding._award_progress import State
 
 _YEARS_BACK: Final = 5
 _PROFILE: Final = {
@@ -378,15 +378,17 @@ def build_award_notice(data: DocumentData) -> OfficialDocument | None:
         *authority_document_opening(data, "TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {data.year_label}"),
         Paragraph(f"{data.authority_name} thông báo kết quả xét khen thưởng năm {data.year_label} đối với các đơn vị thuộc {data.cluster_name} như sau:"),
         Table("Kết quả xét khen thưởng", columns, rows, is_introduced=True),
-        *list_with_introduction(Paragraph("Các đề nghị chưa có quyết định:"), _undecided_lines(data)),
+        *list_with_introduction(Paragraph("Các đề nghị được tặng hình thức khác:"), _proposal_lines(data, "answered")),
+        *list_with_introduction(Paragraph("Các đề nghị chưa đủ điều kiện tặng:"), _proposal_lines(data, "rejected")),
+        *list_with_introduction(Paragraph("Các đề nghị chưa có quyết định:"), _proposal_lines(data, "proposed", "approved", "postponed")),
         Paragraph(f"{data.authority_name} thông báo để các đơn vị biết và thực hiện./."),
         *letter_signature_blocks(data, data.all_members_phrase),
     )  # fmt: skip
 
 
-def _undecided_lines(data: DocumentData) -> Iterator[str]:
-    for item in _submitted_awards(data):
-        if item.state != "proposed":
+def _proposal_lines(data: DocumentData, *states: State) -> Iterator[str]:
+    for item in (*_submitted_awards(data), *read_awards(data.read, data.cycle).approved):
+        if item.progress.state not in states:
             continue
         line = (
             f"{data.unit_full_name(item.unit)}: {data.formatter.title_or_office_name(item.award)}"
@@ -422,8 +424,7 @@ def proposed_units(data: DocumentData) -> list[str]:
 
 def units_with_returned_dossier(data: DocumentData) -> list[str]:
     """Return the units whose award dossier the authority sent back as incomplete."""
-    rows = data.read.rows(dossiers, cycle=data.cycle)
-    return [row["unit"] for row in rows if row["returned"]]
+    return [one.unit for one in list_dossiers(data.read, data.cycle) if one.returned]
 
 
 def year_if_awards_decided(data: DocumentData) -> list[str]:

@@ -7,11 +7,12 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.core.desk.form_validation import build_event
 from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.form_parsing import FieldError
-from services.reporting.projections.dossiers import dossiers
+from services.reporting.projections.dossier_queries import dossiers_awaiting_authority
 from services.reporting.projections.rulebook.requirements import missing_required_documents
 from services.reporting.projections.year.cycles import cycles
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
+from thidua.contracts._subject import parse_subject
 from thidua.deciding.offers import TEXT, Offer
 from thidua.text import display_date
 
@@ -24,7 +25,6 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
 
 RECEIVED_ON: Final = "received_on"
-_WAITING_STATES: Final = ("submitted", "received", "completed")
 
 
 class WaitingDossier(NamedTuple):
@@ -50,24 +50,22 @@ def waiting_dossiers(request: DeskRequest) -> list[WaitingDossier]:
     years = read.values(cycles, "cycle", "closed", authority=request.code)
     open_cycles = {cycle for cycle, closed in years if not closed}
     waiting = []
-    for row in read.preload(dossiers, "state", _WAITING_STATES):
-        if row["cycle"] not in open_cycles:
-            continue
-        documents = [*(row["documents"] or ()), *(row["added"] or ())]
-        checklist = registry.papers.get(int(row["cycle"].rpartition("/")[2]))
-        titles, kinds = row["titles"] or (), {document["kind"] for document in documents}
+    for cycle, dossier in dossiers_awaiting_authority(read, open_cycles, local_day(request.now)):
+        documents = [*dossier.documents, *dossier.added]
+        checklist = registry.papers.get(parse_subject(cycle).year)
+        titles, kinds = dossier.titles, {document["kind"] for document in documents}
         missing = missing_required_documents(checklist.papers if checklist else (), titles, kinds)
         lacks = tuple(paper.name_vi for paper in missing)
         waiting.append(
             WaitingDossier(
-                row["cycle"],
-                row["unit"],
-                row["state"],
+                cycle,
+                dossier.unit,
+                dossier.state,
                 titles,
                 documents,
                 lacks,
-                row["submitted"],
-                row["last_at"],
+                dossier.submitted or "",
+                dossier.last_at,
             )
         )
     return sorted(waiting, key=lambda dossier: dossier.last_position)
@@ -87,7 +85,9 @@ def preselect_verdict_for_complete_dossiers(
     waiting: Sequence[WaitingDossier], typed: FormInput
 ) -> FormInput:
     """Return the review form's input with the verdict "qualified" selected for each complete dossier that has no verdict yet."""
-    fields = (dossier.form_field_name("result") for dossier in waiting if not dossier.lacks)
+    # A returned dossier waits for the authority only once the unit has missed its last day.
+    complete = (dossier for dossier in waiting if not dossier.lacks and dossier.state != "returned")
+    fields = (dossier.form_field_name("result") for dossier in complete)
     return {**typed, **{name: ("qualified",) for name in fields if typed.get(name) == ("",)}}
 
 

@@ -15,7 +15,7 @@ from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.documents.dossier import missing_documents
 from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
 from services.portal.features.dossiers.dossiers_page import dossier_pages
-from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.dossier_queries import Dossier, list_dossiers
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.rulebook.requirements import required_documents
@@ -45,15 +45,18 @@ def _pages(site: Site, language: str) -> APIRouter:
     def dossiers_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             sent = list_dossiers(read, cycle)
-            proposed = {
-                item.unit for item in read_awards(read, cycle).rows if item.proposal_position
-            }
+            progress = read_award_progress(read, cycle)
             return {
                 "dossiers": sent,
                 "missing": missing_documents_by_unit(read, cycle, sent),
                 "unchecked": required_documents(read, cycle) is None
                 and any(not item.appraised for item in sent),
-                "owing": sorted(proposed - {item.unit for item in sent}),
+                "owing": [
+                    unit for unit, step in progress.dossiers.items() if step.step == "submit"
+                ],
+                "has_all": all(
+                    unit in progress.facts.dossiers for unit, _ in progress.facts.proposals
+                ),
                 "signatures": read_signature_findings(read, cycle),
             }
 

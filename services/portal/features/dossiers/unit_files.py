@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.features.documents.dossier import uploaded_files
 from services.portal.features.dossiers.dossiers import proposed_units
-from services.reporting.projections.awards.awards import proposals
+from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
 from thidua.contracts._subject import parse_subject
@@ -40,7 +40,7 @@ def unit_files(request: DeskRequest, cycle: str) -> UnitFiles | None:
     read, code = request.read, request.code
     subject = parse_subject(cycle)
     required = request.ledger.registry(subject.authority).papers.get(subject.year)
-    is_proposed = any(row["unit"] == code for row in read.rows(proposals, cycle=cycle))
+    is_proposed = any(unit == code for unit, _ in read_award_progress(read, cycle).facts.proposals)
     files = proposed_units(read, cycle, request.now, required) if is_proposed else ()
     dossier = next((item for item in files if item.unit == code), None)
     signed = [item for item in list_signed_documents(read, cycle) if item.unit == code]

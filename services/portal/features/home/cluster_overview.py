@@ -118,12 +118,16 @@ class OverviewCache:
         recent = {cycle.cycle: cycle for cycle in known if cycle.year >= first_year}
         idle = idle_chores(request)
 
+        today = local_day(request.now)
+
         def count(subjects: Sequence[str]) -> list[Counter[str] | None]:
             missing = [recent[subject] for subject in subjects]
-            counted = count_pending_authority_tasks(request.read, missing, idle)
+            counted = count_pending_authority_tasks(request.read, missing, idle, today)
             return [counted.get(subject) for subject in subjects]
 
-        work = self._work.get(request.read, list(recent), count, depends_on=(first_year, idle))
+        work = self._work.get(
+            request.read, list(recent), count, depends_on=(first_year, idle, today)
+        )
         return {subject: counts for subject, counts in work.items() if counts}
 
     def overdue_rows(self, request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterRow]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.authority_work import Chore
-from services.reporting.projections.dossiers import dossiers
+from services.reporting.projections.dossier_queries import count_dossiers, unreceived_dossiers
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.officers import (
     list_elected_units,
@@ -51,8 +51,7 @@ def needs_holidays(request: DeskRequest) -> bool:
     if not _has_one_cluster(request):
         return True
     years = _running_years(request)
-    sent = request.read.values(dossiers, "unit", cycle=years)
-    return len(sent) > len(list(_own_dossiers(request, years)))
+    return count_dossiers(request.read, years) > len(list(_own_dossiers(request, years)))
 
 
 def _has_one_cluster(request: DeskRequest) -> bool:
@@ -66,9 +65,7 @@ def _running_years(request: DeskRequest) -> set[str]:
 
 
 def _own_dossiers(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
-    rows = request.read.values(
-        dossiers, "cycle", "unit", "position", cycle=years, state="submitted"
-    )
+    rows = unreceived_dossiers(request.read, years)
     own = _signed_by_user(request, {position for _, _, position in rows})
     for cycle, unit, position in rows:
         if position in own:

@@ -46,11 +46,14 @@ class ProgressCells:
             [" ", tag(self._t("chưa có nội dung", "without content"), "warning")]
             if cell.empty
             else None,
+            [" ", tag(self._s.returned_note(cell), "warning")] if cell.returned else None,
         )
 
     def _submitted(self, unit: str, cell: Cell) -> str:
         if cell.state == "declined":
             return self._s.label("step state", "declined")
+        if cell.returned:
+            return self._s.format_date(cell.rx)
         if cell.step == "self-score":
             return f"✓ {self._s.points(self._view.self_scores.get(unit))}"
         if cell.empty or not cell.step.endswith("report"):

@@ -24,6 +24,8 @@ def outstanding_steps(s: Formatter, board: Board) -> Fragment:
         name = s.inline_label("step", step.step)
         if step.empty:
             name = s.content_task_name(name)
+        if step.returned:
+            name = s.t("bổ sung hồ sơ bị trả lại", "completion of the returned dossier")
         return [name, deadline, " (", who, ")"]
 
     if overdue := [describe(step) for step in board.next if step.overdue]:

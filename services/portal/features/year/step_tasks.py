@@ -34,6 +34,8 @@ STEP_EVENTS: Final = frozenset(event for event, _ in _EVENT_BY_STEP.values())
 def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | None:
     """Return the task in a cycle with which a unit completes a given step of the year, or ``None`` if it is not available."""
     event, kind = _EVENT_BY_STEP[cell.step]
+    if cell.returned:
+        event = b.DossierCompleted.word()
     for task in (task for task in cycle_tasks if task.event_name == event):
         data = dict(task.offer.data)
         if (data["unit"], dumped_event_field(data, "kind"), dumped_event_field(data, "period")) == (

@@ -8,7 +8,6 @@ from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
 from services.portal.features.year.step_tasks import STEP_EVENTS, task_for_step
 from services.reporting.progress import OUTSTANDING
-from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.milestones import list_milestones
 from thidua.contracts._subject import parse_subject
@@ -30,7 +29,6 @@ def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str
     cycle, names = task.offer.subject, desk_request.display_names(task)
     subject = parse_subject(cycle)
     progress, word = read_progress_board(desk_request.read, cycle), desk_request.formatter.label
-    proposed = {row["unit"] for row in desk_request.read.rows(proposals, cycle=cycle)}
     reached = {item.milestone for item in list_milestones(desk_request.read, cycle)}
     work = {
         subject.authority: [
@@ -61,7 +59,7 @@ def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str
             for cell in row.cells
             if cell.state in OUTSTANDING
             and task_for_step(of_year, code, cell) is None
-            and (cell.step != "dossier" or code in proposed)
+            and (cell.step != "dossier" or cell.due)
         )
         work[code] = list(dict.fromkeys([*titles, *work.get(code, ())]))
     return {code: titles for code, titles in work.items() if titles}

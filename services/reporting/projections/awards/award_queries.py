@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from datetime import date
+from typing import TYPE_CHECKING, Any, NamedTuple
 
-from services.reporting.projections.awards.awards import (
-    awards,
-    council_votes,
-    notices,
-    proposals,
-    replaced_council_votes,
-    state_titles,
+from services.reporting.projections.awards.awards import awards, notices, proposals, state_titles
+from services.reporting.projections.awards.progress_queries import (
+    council_sessions,
+    read_award_progress,
 )
+from services.reporting.projections.commendations import commendations
 from services.reporting.projections.voting.ballots import ballots
 from services.reporting.projections.voting.outdated import annulments
+from thidua.contracts._subject import parse_subject
+from thidua.deciding._award_progress import AwardProgress
 
 if TYPE_CHECKING:
     from services.reporting.rows import Row
@@ -34,6 +35,9 @@ class Award:
     ``decision``, ``decided_on`` and ``decision_position`` describe the award itself, and the ``ended_*``
     fields its revocation or downgrade. For a refusal, ``decided_on`` is the date on which it was recorded.
     ``document`` is the file of a superior's decision that was recorded without its council's counts.
+
+    ``state`` stays ``proposed`` until the authority decides on this very title. ``progress`` says whether such a
+    decision is still awaited, and who owes which step.
     """
 
     unit: str
@@ -54,6 +58,7 @@ class Award:
     notified_on: str | None
     proposal_position: int | None
     decision_position: int | None
+    progress: AwardProgress
     ended_by: str | None = None
     ended_on: str | None = None
     ended_position: int | None = None
@@ -62,13 +67,30 @@ class Award:
 
 @dataclass(frozen=True, slots=True)
 class Awards:
-    """All proposals and awards of a cycle, with the total reward money of the awards still in force."""
+    """
+    All proposals and awards of a cycle, with the total reward money of the awards still in force.
+
+    ``approved`` has the awards that await a decision because the council approved them for a unit that the
+    cluster proposed for another title.
+    """
 
     cycle: str
     rows: list[Award]
     reward_total: int
     council: list[dict[str, Any]]
     state_titles: list[dict[str, Any]]
+    approved: list[Award]
+
+
+class Reward(NamedTuple):
+    """The money, in đồng, that a decision in force gives a unit with a title."""
+
+    cycle: str
+    unit: str
+    title: str
+    decision: str
+    decided_on: date
+    amount: int
 
 
 def _notice_date(notice: Row | None, award: Row | None) -> str | None:
@@ -88,12 +110,16 @@ def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
     decided = {(row["unit"], row["award"]): row for row in read.rows(awards, cycle=cycle)}
     notified = {row["unit"]: row for row in read.rows(notices, cycle=cycle)}
     balloted = {row["ballot"] for row in read.rows(ballots, cycle=cycle)}
-    results = []
-    for unit, title in {*proposed, *decided}:
+    results: list[Award] = []
+    approved: list[Award] = []
+    for (unit, title), progress in read_award_progress(read, cycle).awards.items():
         proposal, award = proposed.get((unit, title)), decided.get((unit, title))
         voted_proposal = proposal if proposal and proposal["ballot"] in balloted else None
         state = award["state"] if award else "proposed"
-        results.append(
+        if not (proposal or award or progress.is_awaited):
+            continue
+        listed = results if proposal or award else approved
+        listed.append(
             Award(
                 unit=unit,
                 award=title,
@@ -113,6 +139,7 @@ def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
                 notified_on=_notice_date(notified.get(unit), award),
                 proposal_position=proposal["position"] if proposal else None,
                 decision_position=award["position"] if award else None,
+                progress=progress,
                 ended_by=award["ended_by"] if award else None,
                 ended_on=award["ended_on"] if award else None,
                 ended_position=award["ended_at"] if award else None,
@@ -125,29 +152,30 @@ def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
         reward_total=sum(result.reward or 0 for result in results if result.paid),
         council=council_sessions(read, cycle),
         state_titles=[dict(row) for row in read.rows(state_titles, cycle=cycle)],
+        approved=approved,
     )
 
 
-def council_sessions(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
-    """Return the council's sessions by title, oldest first, without the votes that a later session repeated."""
-    latest = read.rows(council_votes, cycle=cycle)
-    if not latest:
-        return []
-    earlier = [
-        {**row["vote"], "position": row["position"]}
-        for row in read.rows(replaced_council_votes, cycle=cycle)
+def cycles_with_awards(read: ReadSnapshot) -> set[str]:
+    """Return the cycles that have an award in force."""
+    return {cycle for (cycle,) in read.values(awards, "cycle", state={"decided"})}
+
+
+def rewards_in_force(read: ReadSnapshot, authority: str) -> list[Reward]:
+    """Return the paid awards, and then the paid commendations, that are in force in all of an authority's cycles."""
+    return [
+        Reward(
+            row["cycle"],
+            row["unit"],
+            row["award"],
+            row["decision"],
+            date.fromisoformat(row["decided_on"]),
+            row["reward"],
+        )
+        for table in (awards, commendations)
+        for row in read.rows(table, state="decided")
+        if row["reward"] and parse_subject(row["cycle"]).authority == authority
     ]
-    held = sorted([*earlier, *map(dict, latest)], key=lambda row: row["title"])
-    last = {(unit, row["title"]): row for row in held for unit in row["votes"]}
-    sessions = []
-    for row in held:
-        votes = {
-            unit: count for unit, count in row["votes"].items() if last[unit, row["title"]] is row
-        }
-        if votes or row in latest:
-            agrees = [unit for unit in row["chair_agrees"] if unit in votes]
-            sessions.append(row | {"votes": votes, "chair_agrees": agrees})
-    return sessions
 
 
 def _as_proposed(found: list[Award], annulled: list[Row]) -> list[Award]:

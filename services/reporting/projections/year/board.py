@@ -7,7 +7,10 @@ from typing import TYPE_CHECKING
 
 from services.reporting.progress import Board, CycleRecords, Extension, cycle_progress
 from services.reporting.projections import inspections
-from services.reporting.projections.awards.awards import proposals
+from services.reporting.projections.awards.progress_queries import (
+    preload_award_progress,
+    read_award_progress,
+)
 from services.reporting.projections.evidence.signed_papers import signed_papers
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.pledge.in_force import targets_in_force
@@ -65,11 +68,12 @@ def read_progress_boards(
 ) -> list[Board]:
     """Return the progress boards of several cycles, with one query per table however many there are."""
     for table in (
-        steps, milestones, suspensions, proposals, extensions, teams, period_reports,
+        steps, milestones, suspensions, extensions, teams, period_reports,
         inspections.inspections, inspections.remedies, rulebooks, cycle_rows, drafts,
         reports, signed_papers, pledges, target_results,
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
+    preload_award_progress(read, cycles)
     _preload_earlier_answers(read, cycles)
     clusters = [cycle.split("/")[1] for cycle in cycles]
     codes = [row["unit"] for row in read.preload(memberships, "cluster", clusters)]
@@ -137,7 +141,7 @@ def _load_cycle_records(read: ReadSnapshot, cycle: str, today: date) -> CycleRec
         },
         milestones=reached,
         teams=read.rows(teams, cycle=cycle),
-        proposed={row["unit"] for row in read.rows(proposals, cycle=cycle)},
+        awards=read_award_progress(read, cycle, today),
         suspended={
             row["unit"]
             for row in read.rows(suspensions, cycle=cycle)
