@@ -44,6 +44,8 @@ class Item(BaseModel, frozen=True):
     text: str
     link: str
     position: int | None = None
+    action: str | None = None
+    """What the link's form does, in the cluster's own terms. Mail that an earlier release queued has none."""
 
 
 class Letter(BaseModel, frozen=True):
@@ -71,7 +73,7 @@ def news_letter(recipient: str, name: str, about: str, items: Sequence[Item]) ->
     first, *others = dict.fromkeys(item.heading for item in ordered)
     # A new key belongs to the recipient, whereas its registry is named after the authority.
     topic = name if first == HEADINGS["key"] else about
-    if action := linked_action(ordered[0].link):
+    if action := ordered[0].action:
         first = f"Đề nghị {action}"
     return Letter(
         recipient=recipient,
@@ -173,9 +175,10 @@ def _format_mail_items(letter: Letter, site: Site) -> Iterator[str]:
         items = list(group)
         yield from ("", heading.upper())
         for link, neighbours in groupby(items[:MAX_ITEMS], key=lambda item: item.link):
-            yield from (f"- {item.text.removesuffix('.')}." for item in neighbours)
-            action = linked_action(link) if heading == HEADINGS["waiting"] else None
-            if action:
+            linked = list(neighbours)
+            yield from (f"- {item.text.removesuffix('.')}." for item in linked)
+            action = linked[0].action or linked_action(link)
+            if action and heading == HEADINGS["waiting"]:
                 yield f"Đề nghị quý cơ quan {action} tại:"
             yield url(link)
         if len(items) > MAX_ITEMS:

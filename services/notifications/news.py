@@ -22,12 +22,15 @@ from services.notifications.rules import (
     NEWS_PERIOD,
     OFFICERS,
     code_of,
+    linked_action,
 )
+from services.notifications.sentences import describe_event
 from services.notifications.store import mailed_events, notices
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.members import read_year_dates
+from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.year.audiences import list_audience
 from services.reporting.projections.year.cycles import find_cycle
@@ -102,9 +105,13 @@ def _mail_lines_by_recipient(
         entry = entries.get(notice.position)
         if entry is None or not _is_recent_enough_to_mail(read, notice, entry):
             continue
-        text = _with_deadline(read, entry)
+        action = linked_action(notice.link)
         item = Item(
-            heading=HEADINGS[notice.kind], text=text, link=notice.link, position=entry.position
+            heading=HEADINGS[notice.kind],
+            text=_with_deadline(read, entry, describe_event(read, entry)),
+            link=notice.link,
+            position=entry.position,
+            action=action and read_cluster_terminology(read, entry.subject).say(action),
         )
         for group in notice.audience:
             for owner in _resolve_audience_to_recipients(connection, read, group, entry):
@@ -113,14 +120,14 @@ def _mail_lines_by_recipient(
     return items
 
 
-def _with_deadline(read: ReadSnapshot, entry: TimelineEntry) -> str:
+def _with_deadline(read: ReadSnapshot, entry: TimelineEntry, sentence: str) -> str:
     """Return an entry's sentence, followed by the last day for completing the dossier that it returns."""
     if entry.type != DossierReturned.TYPE or entry.unit is None:
-        return entry.vi
+        return sentence
     owed = read_award_progress(read, entry.subject).dossiers.get(entry.unit)
     if owed is None or owed.step != "complete" or owed.until is None:
-        return entry.vi
-    return f"{entry.vi.removesuffix('.')}. Hạn bổ sung: hết ngày {display_date(owed.until)}"
+        return sentence
+    return f"{sentence.removesuffix('.')}. Hạn bổ sung: hết ngày {display_date(owed.until)}"
 
 
 def _is_recent_enough_to_mail(read: ReadSnapshot, notice: Any, entry: TimelineEntry) -> bool:

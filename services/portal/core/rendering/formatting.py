@@ -13,10 +13,6 @@ from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import quote, urlencode
 
 from services.portal.core.rendering.code_names import generic_name, names_in
-from services.portal.core.rendering.conclusion import (
-    describe_ballot_outcome,
-    describe_vote_threshold,
-)
 from services.portal.core.rendering.fragments import (
     element,
     figure,
@@ -42,6 +38,10 @@ from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.year_kinds import cluster_year_kind, year_kinds_under
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
 from services.reporting.projections.voting.ballot_queries import ballot_names
+from services.reporting.projections.voting.conclusion import (
+    describe_ballot_outcome,
+    describe_vote_threshold,
+)
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339

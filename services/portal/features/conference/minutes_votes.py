@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.documents.body import end_with_full_stop
 from services.portal.core.documents.meetings import describe_attendance_change
-from services.portal.core.rendering.conclusion import describe_ballot_outcome
 from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     format_percentage,
@@ -16,6 +15,7 @@ from services.portal.features.voting.counting_minutes import (
 )
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.voting.ballot_queries import ballot_details
+from services.reporting.projections.voting.conclusion import describe_ballot_outcome
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block

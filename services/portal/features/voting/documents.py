@@ -29,7 +29,6 @@ from services.portal.core.documents.meetings import (
 from services.portal.core.documents.names import join_names
 from services.portal.core.documents.openings import cluster_document_opening
 from services.portal.core.documents.signatures import person_with_signature, signature_block
-from services.portal.core.rendering.conclusion import describe_ballot_outcome
 from services.portal.features.voting.counting_minutes import (
     ballot_time,
     build_counting_minutes,
@@ -40,6 +39,7 @@ from services.portal.features.voting.counting_minutes import (
 from services.reporting.projections.secret_ballots.secret_queries import registered_units
 from services.reporting.projections.secret_ballots.share_keepers import share_keepers
 from services.reporting.projections.voting.ballot_queries import ballot_summaries
+from services.reporting.projections.voting.conclusion import describe_ballot_outcome
 from thidua.clock import parse_instant
 
 if TYPE_CHECKING:

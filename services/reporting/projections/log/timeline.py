@@ -311,6 +311,7 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
                 **row,
                 "record": records.get(row["position"]),
                 "is_by_consent": row["position"] in agreed,
+                "is_outcome_of_revote": _is_outcome_of_revote(read, row),
                 "year_kinds": _year_kinds(read, row),
                 "suspect_from": _suspect_from(read, row),
             },
@@ -341,6 +342,14 @@ def _proposals_by_consent(read: ReadSnapshot, rows: list[Row]) -> set[int]:
         if position - 1 in agreed:
             agreed.add(position)
     return agreed - consents
+
+
+def _is_outcome_of_revote(read: ReadSnapshot, row: Row) -> bool:
+    """Return whether an entry is the outcome of a re-vote after a tie. Its event has a threshold that does not apply."""
+    if row["type"] != b.OutcomeDecided.TYPE or row["outcome"] != "recorded":
+        return False
+    held = read.rows(ballots, cycle=row["subject"])
+    return any(one["tie_round"] for one in held if one["ballot"] == row["facts"]["ballot"])
 
 
 def _year_kinds(read: ReadSnapshot, row: Row) -> dict[str, set[YearKind]]:

@@ -57,6 +57,10 @@ _PROPOSAL_BY_CONSENT: Final = (
     "Cụm đề nghị tặng {unit} “{title}” (thống nhất, không bỏ phiếu)",
     "The cluster proposes {unit} for “{title}” (agreed without a vote)",
 )
+_OUTCOME_OF_REVOTE: Final = (
+    "Kết quả {ballot}: bỏ phiếu lại, không áp dụng tỷ lệ, đạt: {passed}",
+    "The ballot {ballot}: a re-vote without a threshold, passed: {passed}",
+)
 _RENAMINGS: Final = wire_names(UnitRenamedV2)
 _TYPE_BY_SHORT_NAME: Final = {tuple(kind.split(".")[1:3]): kind for kind in EVENTS}
 _DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
@@ -109,6 +113,8 @@ def describe_recorded_entry(
     vi, en = _REOPENINGS.get(withdrawn, (templates.vi, templates.en))
     if row.get("is_by_consent"):
         vi, en = _PROPOSAL_BY_CONSENT
+    if row.get("is_outcome_of_revote"):
+        vi, en = _OUTCOME_OF_REVOTE
     template = en if language == "en" else terms.say(vi)
     signer, record = publisher_display_name(row["source"], names, language, day), row.get("record")
     if record is None:

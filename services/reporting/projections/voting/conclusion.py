@@ -1,4 +1,4 @@
-"""Sentences that describe a ballot's outcome, shared by the pages and the minutes."""
+"""Sentences that describe a ballot's outcome, shared by the pages, the minutes and mail."""
 
 from __future__ import annotations
 
