@@ -97,10 +97,14 @@ class Site:
         """
         Render a page of a cycle; *suffix* and *source* end the URLs of the page and of its JSON.
 
-        A page that shows results lists the outdated ones above its content.
+        A page that shows results lists the outdated ones above its content. The notice on entries from
+        paper covers the whole year, unless the context has a narrower summary as ``recording``.
         """
         with self.read_models.open_snapshot() as read:
             of_year = require_found(find_cycle(read, cycle), cycle)
+            context = load_context(read)
+            if "recording" not in context:
+                context["recording"] = record_summary(read, cycle)
             return self.renderer.render_page(
                 template,
                 language,
@@ -110,9 +114,8 @@ class Site:
                 source=f"/v1/cycles/{cycle}{source}",
                 of_year=of_year,
                 shows_results=shows_results,
-                recording=record_summary(read, cycle),
                 outdated=outdated_results_and_papers(read, cycle) if shows_results else [],
-                **load_context(read),
+                **context,
             )
 
 

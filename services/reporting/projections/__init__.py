@@ -45,6 +45,7 @@ from services.reporting.projections.rulebook.cluster_rules import CLUSTER_RULES
 from services.reporting.projections.rulebook.requirements import REQUIREMENTS
 from services.reporting.projections.rulebook.rules import RULES, WORKED_DAYS
 from services.reporting.projections.scoring.ranking import RANKING
+from services.reporting.projections.scoring.ranking_reasons import RANKING_REASONS
 from services.reporting.projections.scoring.score_projection import SCORES
 from services.reporting.projections.secret_ballots.secret_ballots import SECRET_BALLOTS
 from services.reporting.projections.takedowns import CITATIONS, TAKEDOWNS
@@ -67,6 +68,7 @@ ALL: tuple[Projection, ...] = (
     CYCLES,
     SCORES,
     RANKING,
+    RANKING_REASONS,
     PLEDGES,
     EXAMPLES,
     INSPECTIONS,

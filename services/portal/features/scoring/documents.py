@@ -18,7 +18,7 @@ from services.portal.core.documents.signatures import (
     signature_block,
     unit_head_signature,
 )
-from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
+from services.portal.core.documents.subjects import year_subject_if
 from services.portal.core.field_names import with_fields
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
@@ -404,8 +404,9 @@ def _adjustment_entries(
     for kind, grounds in (("bonus", {"bonus"}), ("minus", {"minus", "deduction"})):
         rest = counted = Decimal(getattr(line, kind))
         for each in line.reasons:
-            is_later = ranked.outdated and each["position"] >= ranked.position
-            if each["kind"] not in grounds or is_later or not Decimal(each["points"]):
+            if each["kind"] not in grounds or not Decimal(each["points"]):
+                continue
+            if ranked.outdated and each["position"] >= ranked.position:
                 continue
             reason, item = each["reason"], items.get(each["position"])
             if reason in _NO_REASON:
@@ -462,8 +463,10 @@ def consolidated_ranking(data: DocumentData) -> OfficialDocument | None:
 
 
 def units_with_scoring_table(data: DocumentData) -> list[str]:
-    """Return all member units if the cycle has a scoring table."""
-    return current_and_former_members(data) if data.rulebook else []
+    """Return the members, and the former ones that scored themselves, if the cycle has a scoring table."""
+    if data.rulebook is None:
+        return []
+    return data.sort_as_listed({*data.units, *read_self_scores(data.read, data.cycle)})
 
 
 def year_if_cross_checks_planned(data: DocumentData) -> list[str]:

@@ -17,6 +17,7 @@ from services.portal.features.scoring.exemptions import exemption_sentence, exem
 from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.nominations import list_eligibility_results
+from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.scoring.ranking import (
     Ranking,
@@ -29,6 +30,7 @@ from services.reporting.projections.scoring.score_queries import (
     Scores,
     has_agreed_scores,
     read_unit_scores,
+    score_positions,
 )
 from services.reporting.snapshot import ReadSnapshot
 from thidua.contracts._subject import parse_subject
@@ -82,6 +84,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "chart": ranking_chart(lines, own),
                 "exemptions": exemptions_of_ranking(read, found_ranking),
                 "exemption_sentence": exemption_sentence,
+                "recording": record_summary(read, cycle, score_positions(read, cycle)),
                 "versions": versions,
                 "is_agreed": has_agreed_scores(read, cycle),
                 "table": rules.rules.scoring if rules else None,

@@ -12,6 +12,8 @@ from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.recording.records import open_disputes, paper_records
 
 if TYPE_CHECKING:
+    from collections.abc import Container
+
     from services.reporting.snapshot import ReadSnapshot
 
 
@@ -30,11 +32,19 @@ class RecordSummary:
     offices: dict[str, str]
 
 
-def record_summary(read: ReadSnapshot, cycle: str) -> RecordSummary | None:
-    """Return a summary of the events entered on units' behalf in a cycle, or ``None`` if there are none."""
+def record_summary(
+    read: ReadSnapshot, cycle: str, among: Container[int] | None = None
+) -> RecordSummary | None:
+    """
+    Return a summary of the events entered on units' behalf in a cycle, or ``None`` if there are none.
+
+    With *among*, it names only the recorders of the entries at those positions, who may be nobody.
+    """
     rows = read.rows(paper_records, subject=cycle)
     if not rows:
         return None
+    if among is not None:
+        rows = [row for row in rows if row["position"] in among]
     recorders = sorted({row["recorder"] for row in rows})
     offices: dict[str, list[str]] = {}
     for row in rows:

@@ -26,8 +26,8 @@ from services.reporting.projections.rulebook.rules import (
     parse_rulebook,
     rulebooks,
 )
-from services.reporting.projections.scoring.score_queries import findings_in_force
-from services.reporting.projections.scoring.scores import adjustments, deductions, sheets
+from services.reporting.projections.scoring.ranking_reasons import current_reasons, original_reasons
+from services.reporting.projections.scoring.scores import sheets
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
@@ -292,12 +292,11 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         return None
     head = matching[-1]
     lines = read.rows(standings, cycle=cycle, version=head["version"])
-    reasons = _point_changes_by_unit(read, cycle)
-    if until := head["changed_at"]:
-        reasons = {
-            unit: [change for change in changes if change["position"] < until]
-            for unit, changes in reasons.items()
-        }
+    is_outdated = head is not all_versions[-1] or head["outdated_at"] is not None
+    if is_outdated or head["changed_at"]:
+        reasons = original_reasons(read, cycle, head["version"], head["changed_at"])
+    else:
+        reasons = current_reasons(read, cycle, head["version"])
     columns = ("unit", "rank", "self_score", "base", "bonus", "minus", "total", "tie", "groups")
     return Ranking(
         cycle=cycle,
@@ -320,7 +319,7 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         change_reason=head["change_reason"],
         changed_at=head["changed_at"],
         contested=bool(open_disputes(read, cycle)),
-        outdated=head is not all_versions[-1] or head["outdated_at"] is not None,
+        outdated=is_outdated,
         outdated_units=head["outdated_units"] or [],
     )
 
@@ -369,32 +368,6 @@ def rulebook_of_ranking(read: ReadSnapshot, ranking: Ranking) -> Rulebook | None
 def ranking_versions(read: ReadSnapshot, cycle: str) -> list[int]:
     """Return the version numbers of a cycle's ranking."""
     return [row["version"] for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
-
-
-def _point_changes_by_unit(read: ReadSnapshot, cycle: str) -> dict[str, list[dict[str, Any]]]:
-    reasons: dict[str, list[dict[str, Any]]] = {}
-    deducted = ({**row, "kind": "deduction"} for row in read.rows(deductions, cycle=cycle))
-    for row in (*read.rows(adjustments, cycle=cycle), *deducted):
-        reasons.setdefault(row["unit"], []).append(
-            {
-                "kind": row["kind"],
-                "criterion": None,
-                "points": row["points"],
-                "reason": row["reason"],
-                "position": row["position"],
-            }
-        )
-    for row in findings_in_force(read, cycle):
-        reasons.setdefault(row["unit"], []).append(
-            {
-                "kind": row["ground"],
-                "criterion": row["criterion"],
-                "points": row["points"],
-                "reason": row["reason"],
-                "position": row["position"],
-            }
-        )
-    return reasons
 
 
 def ranking_history(read: ReadSnapshot, cycle: str) -> list[Row]:

@@ -11,7 +11,7 @@ from services.reporting.projections.evidence.file_signatures import read_signatu
 from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.recording.records import find_recorders_for_unit
 from services.reporting.projections.registry.members import read_joining_days
-from services.reporting.projections.reports.report_queries import submitted_reports
+from services.reporting.projections.reports.report_queries import find_report, submitted_reports
 from services.reporting.projections.reports.reports import reports
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.scoring.score_changes import (
@@ -39,11 +39,14 @@ from thidua.deciding._points import (
     Exemption,
     Reporting,
     Score,
+    deadline_of_report,
     is_measured,
     scores_in_force,
     sum_for_unit,
 )
 from thidua.deciding._rule_versions import DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE
+from thidua.text import display_date, display_number
+from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator
@@ -138,6 +141,12 @@ def has_agreed_scores(read: ReadSnapshot, cycle: str) -> bool:
     return read.first(assessments, cycle=cycle, ground="agreed") is not None
 
 
+def score_positions(read: ReadSnapshot, cycle: str) -> set[int]:
+    """Return the log positions of the entries that give points in *cycle*."""
+    tables = (sheets, assessments, point_changes, adjustments, deductions)
+    return {row["position"] for table in tables for row in read.rows(table, cycle=cycle)}
+
+
 def findings_in_force(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
     """Yield each change to a self-score that counts. An agreed score is a change only if it gives a reason."""
     rows = [
@@ -162,6 +171,59 @@ def findings_in_force(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
                 )
             elif line is not None:
                 yield row
+
+
+def computed_changes(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
+    """
+    Yield each change to a self-score that nobody entered, because a report's date or a measured value gives it.
+
+    The reason states that date or value, and the position is that of the report, if there is one.
+    """
+    rules = find_rulebook(read, cycle)
+    if rules is None:
+        return
+    table = rules.rules.scoring
+    lines = {line.code: line for line in table.criteria}
+    if not any(line.ladder or is_measured(line) for line in lines.values()):
+        return
+    for unit in dict.fromkeys(row["unit"] for row in read.rows(assessments, cycle=cycle)):
+        for one in _scored_criteria(read, cycle, unit, table, None):
+            line = lines[one.criterion]
+            # Without a self-score, a unit is owed a reason for what it lacks of the maximum.
+            expected = Decimal(one.self_points or line.maximum)
+            if one.ground != "computed" or one.points is None or Decimal(one.points) == expected:
+                continue
+            if line.ladder is None:
+                value = Decimal(str(one.value).removesuffix(".0"))
+                reason = f"Số liệu: {display_number(value)}"
+                position = None
+            else:
+                reason = _describe_punctuality(
+                    read_reporting(read, cycle, unit), line.ladder.report
+                )
+                report = find_report(read, cycle, unit, line.ladder.report)
+                position = report["position"] if report else None
+            yield {
+                "unit": unit,
+                "criterion": one.criterion,
+                "kind": one.ground,
+                "points": one.points,
+                "reason": reason,
+                "position": position,
+            }
+
+
+def _describe_punctuality(reporting: Reporting, kind: str) -> str:
+    report = WORDS["report kind"][kind].vi.lower()
+    if reporting.exempt_deadline(kind):
+        return f"Hạn nộp {report} đã qua trước khi đơn vị là thành viên"
+    day = reporting.days.get(kind)
+    if day is None:
+        return f"Không nộp {report}"
+    deadline = deadline_of_report(reporting.deadlines, kind)
+    late = deadline.days_late(day) if deadline else 0
+    verdict = f"muộn {late} ngày" if late else "đúng hạn"
+    return f"Nộp {report} ngày {display_date(day)}, {verdict}"
 
 
 def _scored_criteria(

@@ -1,0 +1,47 @@
+"""A snapshot of the rows that a projector is writing, with which an event handler can ask a query."""
+
+from __future__ import annotations
+
+from itertools import product
+from typing import TYPE_CHECKING, Any
+
+from services.reporting.snapshot import ReadSnapshot
+from services.reporting.withholding import TextMask
+
+if TYPE_CHECKING:
+    from sqlalchemy import Table
+
+    from services.reporting.rows import BufferedRows, Row
+
+
+class BatchSnapshot(ReadSnapshot):
+    """
+    The read models as of the entry that is being projected, including the batch's unwritten changes.
+
+    It serves queries that select rows by their values. It has no connection for SQL statements, and does not see
+    the batch's rows of append-only tables such as the timeline. It is valid until the handler changes a table
+    that it has read.
+    """
+
+    def __init__(self, rows: BufferedRows) -> None:
+        self.mask = TextMask()
+        self._rows = rows
+        self._cache = {}
+        self._shared = {}
+
+    def has_table(self, table: Table) -> bool:  # noqa: ARG002 - the signature of the base class
+        """Return true, because a projector builds this release's tables."""
+        return True
+
+    def values(self, table: Table, *columns: str, **equals: object) -> list[tuple[Any, ...]]:
+        """Return some columns of the matching rows. A set matches any of its values."""
+        return [tuple(row[name] for name in columns) for row in self._fetch(table, equals)]
+
+    def _fetch(self, table: Table, equals: dict[str, object]) -> list[Row]:
+        choices = [value if isinstance(value, set) else {value} for value in equals.values()]
+        rows = [
+            row
+            for chosen in product(*choices)
+            for row in self._rows.where(table, **dict(zip(equals, chosen, strict=True)))
+        ]
+        return sorted(rows, key=lambda row: [row[column.name] for column in table.primary_key])

@@ -1,0 +1,97 @@
+"""The read model of the reasons for each unit's points, as they were when each version of the ranking was made."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from services.reporting.batch_snapshot import BatchSnapshot
+from services.reporting.columns import (
+    code_column,
+    decimal_column,
+    define_table,
+    integer_column,
+    position_column,
+    text_column,
+)
+from services.reporting.projection import Projection
+from services.reporting.projections.scoring.score_queries import computed_changes, findings_in_force
+from services.reporting.projections.scoring.scores import adjustments, deductions
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import BufferedRows, Row
+    from services.reporting.snapshot import ReadSnapshot
+
+ranking_reasons = define_table(
+    "ranking_reasons",
+    "Lý do cộng, trừ điểm tại lúc lập từng bản xếp hạng",
+    "The reasons for the points in each ranking, as they were before any later correction",
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    code_column("unit", key=True),
+    integer_column("number", "số thứ tự của lý do", "number of the reason", key=True),
+    code_column("kind"),
+    code_column("criterion"),
+    decimal_column("points"),
+    text_column("reason"),
+    position_column(),
+)
+
+RANKING_REASONS = Projection(
+    "ranking-reasons", "Lý do của điểm xếp hạng", "Reasons in the ranking", 1, ranking_reasons
+)
+"""It stores what two queries on the scores return, so a change to their results needs a new version."""
+
+Reasons = dict[str, list[dict[str, Any]]]
+"""The changes to each unit's points."""
+_FIELDS: Final = ("kind", "criterion", "points", "reason", "position")
+
+
+@RANKING_REASONS.on(u.RankingConsolidatedV3, fills=False)
+def _on_ranking_consolidated(
+    entry: ProjectedEntry, data: u.RankingConsolidatedV3, rows: BufferedRows
+) -> None:
+    key = {"cycle": entry.subject, "version": data.version}
+    # Closing again with the same result keeps the version, whose reasons may be others now.
+    for old in rows.where(ranking_reasons, **key):
+        rows.delete(ranking_reasons, entry.subject, data.version, old["unit"], old["number"])
+    read = BatchSnapshot(rows)
+    reasons = _by_unit(
+        *_entered_changes(read, entry.subject), *computed_changes(read, entry.subject)
+    )
+    for line in data.rows:
+        for number, reason in enumerate(reasons.get(line.unit, ()), 1):
+            rows.put(ranking_reasons, **key, unit=line.unit, number=number, **reason)
+
+
+def current_reasons(read: ReadSnapshot, cycle: str, version: int) -> Reasons:
+    """Return the changes to points behind a ranking that still holds, with any corrected wording."""
+    # Nobody can reword these, and computing them takes every score of every unit.
+    stored = read.rows(ranking_reasons, cycle=cycle, version=version)
+    computed = (row for row in stored if row["kind"] == "computed")
+    return _by_unit(*_entered_changes(read, cycle), *computed)
+
+
+def original_reasons(read: ReadSnapshot, cycle: str, version: int, until: int | None) -> Reasons:
+    """Return the changes to points that were in force when a ranking was made. The entry at *until* replaced it."""
+    if read.has_table(ranking_reasons):
+        return _by_unit(*read.rows(ranking_reasons, cycle=cycle, version=version))
+    # An earlier release's read models, which are served during a rebuild, have no copy.
+    entered = _entered_changes(read, cycle)
+    return _by_unit(*(row for row in entered if until is None or row["position"] < until))
+
+
+def _entered_changes(read: ReadSnapshot, cycle: str) -> list[Row]:
+    return [
+        *read.rows(adjustments, cycle=cycle),
+        *({**row, "kind": "deduction"} for row in read.rows(deductions, cycle=cycle)),
+        *({**row, "kind": row["ground"]} for row in findings_in_force(read, cycle)),
+    ]
+
+
+def _by_unit(*rows: Row) -> Reasons:
+    reasons: Reasons = {}
+    for row in rows:
+        reasons.setdefault(row["unit"], []).append({name: row.get(name) for name in _FIELDS})
+    return reasons
