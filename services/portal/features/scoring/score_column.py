@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.core.desk.task_cells import BONUS, MINUS
 from services.portal.core.field_names import event_field
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
@@ -38,6 +37,8 @@ class AdjustmentRow(NamedTuple):
     kind: str
     label: str
     maximum: Decimal | None = None
+    is_general: bool = False
+    """Whether the label says only what kind of points these are, and so is no reason for them."""
 
 
 class _Evidence:
@@ -378,7 +379,7 @@ class Adjustment:
         first, why = claim or given, t("lý do", "reason")
         # An item's name can be too short for a reason, and a general row's is in the page's language.
         general = "Điểm thưởng" if row.kind == "bonus" else "Điểm trừ"
-        is_named = row.name not in {BONUS, MINUS} and len(row.label) >= ANSWER_LENGTH.start
+        is_named = not row.is_general and len(row.label) >= ANSWER_LENGTH.start
         usual = row.label if is_named else general
         self.note = year.cell(
             f"ghi-chu/{key}",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from functools import partial
 from statistics import mode
 from typing import TYPE_CHECKING, Final
@@ -125,14 +126,27 @@ def _adjustment_rows(year: YearEditor, table: ScoringTableV5) -> list[Adjustment
         item.code: AdjustmentRow(item.code, item.kind, item.name_vi, item.maximum)
         for item in table.adjustments.values()
     }
-    rows[BONUS] = AdjustmentRow(BONUS, "bonus", year.t("Điểm thưởng", "Bonus points"))
-    rows[MINUS] = AdjustmentRow(MINUS, "minus", year.t("Điểm trừ", "Minus points"))
+    labels = {
+        "bonus": year.t("Điểm thưởng", "Bonus points"),
+        "minus": year.t("Điểm trừ", "Minus points"),
+    }
+    rows[BONUS] = AdjustmentRow(BONUS, "bonus", labels["bonus"], is_general=True)
+    rows[MINUS] = AdjustmentRow(MINUS, "minus", labels["minus"], is_general=True)
+    kinds: dict[str, str] = {}
+    reasons: dict[str, dict[str, str]] = defaultdict(dict)
     for given in year.recorded.all(u.PointsAdjusted):
-        name = given.data.adjustment
-        rows.setdefault(name, AdjustmentRow(name, given.data.kind, given.data.reason))
+        kinds.setdefault(given.data.adjustment, given.data.kind)
+        reasons[given.data.adjustment][given.data.unit] = given.data.reason
     for claim in year.recorded.all(s.BonusClaimed):
-        name = claim.data.adjustment
-        rows.setdefault(name, AdjustmentRow(name, "bonus", claim.data.reason))
+        kinds.setdefault(claim.data.adjustment, "bonus")
+        reasons[claim.data.adjustment].setdefault(claim.data.unit, claim.data.reason)
+    for name, kind in kinds.items():
+        reason, *others = dict.fromkeys(reasons[name].values())
+        row = AdjustmentRow(name, kind, reason)
+        if others:
+            # The label stands beside every unit's points, so it cannot be the reason of only some.
+            row = AdjustmentRow(name, kind, f"{labels[kind]} ({name})", is_general=True)
+        rows.setdefault(name, row)
     return sorted(rows.values(), key=lambda row: row.kind)
 
 
