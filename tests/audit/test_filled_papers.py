@@ -229,6 +229,20 @@ def test_a_typed_amount_is_shown_as_one(papers, monkeypatch):
     assert [blank.text for blank in found.blanks if blank.is_amount] == ["1.500.000"]
 
 
+@pytest.mark.parametrize("typed", [(), ("so", "ngay")], ids=["dots", "typed"])
+def test_a_recognition_that_was_printed_without_its_recorded_number_agrees(
+    papers, monkeypatch, typed
+):
+    monkeypatch.setitem(papers.subjects, "cong-nhan", ("SYT/K1/2024", "ca-nam"))
+    present = papers.file("cong-nhan", fills=lambda blank: False)
+    # Releases up to 0.10.0 left the number and the date to be typed.
+    with monkeypatch.context() as earlier:
+        earlier.setattr(Details, "assuming", lambda details, texts: details)
+        raw = papers.file("cong-nhan", fills=lambda blank: blank.key.rpartition("/")[2] in typed)
+    assert raw != present
+    assert papers.differences(raw) == []
+
+
 def test_a_date_in_a_later_year_does_not_make_a_paper_that_years(papers, monkeypatch):
     monkeypatch.setitem(TEXTS, "day", "5/8/2026")
     for cycle in ("SYT/K1/2023", "SYT/K1/2024"):

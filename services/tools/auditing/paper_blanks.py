@@ -24,6 +24,7 @@ from services.portal.core.rendering.errors import InvalidDetailError
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
 from thidua.audit._office_package import Line, make_lines
 from thidua.audit._paper_differences import Difference, FilledBlank
+from thidua.excel.cells import day_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -81,6 +82,10 @@ class BlankSearch:
         if best.distance:
             # Some optional parts bring the paper nearer only together.
             other = self._search(one for one in texts if not one.assumed)
+            best = min(best, other, key=lambda trial: trial.distance)
+        if best.distance and any(one.assumed and not one.is_shared for one in texts):
+            # An earlier release left dots where the log now suggests a paper's own number.
+            other = self._search(one for one in texts if not (one.assumed and one.is_shared))
             best = min(best, other, key=lambda trial: trial.distance)
         return tuple(dict.fromkeys(self._filled(best))), best.match.differences
 
@@ -190,7 +195,9 @@ class BlankSearch:
             if text in kept:
                 return text
             if self._asked[key].kind == "day":
-                return text.replace(format_date(None), f"ngày {self._mark(key)}")
+                assumed = self._asked[key].assumed
+                printed = format_date(day_of(assumed) if assumed else None)
+                return text.replace(printed, f"ngày {self._mark(key)}")
             # The amount in words follows the word for the currency.
             return _DOTS.sub(self._mark(key), text.replace(f"{SHORT_BLANK} đồng", SHORT_BLANK))
 

@@ -53,6 +53,7 @@ class Details:
     typed: Mapping[str, str] = field(default_factory=dict, repr=False)
     blanks: dict[str, Blank] = field(default_factory=dict, repr=False)
     document: str = ""
+    assumptions: Mapping[str, str] = field(default_factory=dict, repr=False)
 
     @classmethod
     def from_form(cls, form: Mapping[str, tuple[str, ...]]) -> Details:
@@ -63,6 +64,10 @@ class Details:
     def of_document(self, name: str) -> Details:
         """Return the same details for the document whose own keys begin with *name*."""
         return replace(self, document=f"{name}/")
+
+    def assuming(self, texts: Mapping[str, str]) -> Details:
+        """Return the same details, in which the blanks with these keys have these *texts* unless others are typed."""
+        return replace(self, assumptions=texts)
 
     def line(self, key: str, label: str, empty: str = DOTS, *, assumed: str = "") -> str:
         """
@@ -110,6 +115,9 @@ class Details:
         self, key: str, label: str, kind: Kind, *, is_optional: bool = False, assumed: str = ""
     ) -> str:
         full = self._full(key)
+        if self.assumptions.get(key):
+            assumed = self.assumptions[key]
+            is_optional = True
         self.blanks.setdefault(full, Blank(full, label, kind, is_optional, "/" in key, assumed))
         typed = unicodedata.normalize("NFC", self.typed.get(full, ""))
         if len(typed) > MAX_LENGTH:

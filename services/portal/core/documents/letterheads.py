@@ -10,6 +10,7 @@ from services.portal.core.documents.names import slug
 from services.portal.core.documents.signers import parent_by_name, symbol_by_name
 from services.reporting.projections.recording.offices import find_authority_office
 from services.reporting.projections.registry.letterheads import letterhead
+from thidua.clock import local_day
 from thidua.deciding._same_name import is_same_name
 
 if TYPE_CHECKING:
@@ -98,6 +99,12 @@ def as_of_typed_date(data: DocumentData) -> DocumentData:
     if typed and typed > data.document_date:
         return data.as_of_date(typed)
     return data
+
+
+def earliest_signing_day(data: DocumentData) -> date:
+    """Return the first day on which an unsigned draft could be signed: its typed date, or else the log's day."""
+    day = signing_day(data.details) or local_day(data.latest_entry_time)
+    return max(day, data.document_date)
 
 
 def _letterhead(

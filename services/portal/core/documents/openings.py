@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import (
     DRAFT_NOTICE,
@@ -26,12 +26,20 @@ from services.portal.core.documents.letterheads import (
     as_of_typed_date,
     authority_letterhead,
     cluster_letterhead,
+    earliest_signing_day,
+    signing_day,
     unit_letterhead,
 )
 from services.portal.core.documents.signatures import issuer_signer
+from services.reporting.projections.conference.conferences import cluster_report
 
 if TYPE_CHECKING:
+    from datetime import date
+
     from services.portal.core.documents.document_data import DocumentData
+
+_SUBMISSION: Final = "TTr"
+"""The sign of the one document of a cluster or unit that cites the law, because an award's legality rests on it."""
 
 
 def cluster_document_opening(
@@ -51,7 +59,10 @@ def cluster_document_opening(
     Pass the *number* if the log has it.
     """
     head = cluster_letterhead(data, sign, number, data.signed_on if dated else None)
-    return _opening_blocks(data, head, sign, kind, subject, to)
+    law: tuple[str, ...] = ()
+    if sign == _SUBMISSION:
+        law = emulation_law(_day_of_cluster_submission(data))
+    return _opening_blocks(data, head, Title(kind, subject), to, law)
 
 
 def unit_document_opening(
@@ -65,7 +76,11 @@ def unit_document_opening(
 ) -> tuple[Block, ...]:
     """Return the letterhead, title and legal bases that start a document issued by *unit*, by default the one it is about."""
     head = unit_letterhead(data, sign, unit or data.about)
-    return _opening_blocks(data, head, sign, kind, subject, to)
+    law: tuple[str, ...] = ()
+    if sign == _SUBMISSION:
+        # The log has a unit's submission from the day on which it was sent.
+        law = emulation_law(as_of_typed_date(data).document_date)
+    return _opening_blocks(data, head, Title(kind, subject), to, law)
 
 
 def authority_document_opening(
@@ -87,18 +102,19 @@ def decision_opening(
     """
     Return the part of a decision before its first article. *issuer* is the deciding body, if not the authority.
 
-    A *decision* that the log records keeps its number and date.
+    A *decision* that the log records keeps its number and date. One without *decided_on* is still to be signed.
     """
     number = decision_number(decision or "")
     day = to_day(decided_on) if decision and decided_on else None
+    law = emulation_law(data.document_date if decided_on else earliest_signing_day(data))
     if issuer == data.cluster_name:
         head = cluster_letterhead(data, "QĐ", number, day)
-        bases = (*emulation_law(data.document_date), *year_legal_bases(data))
+        bases = (*law, *year_legal_bases(data))
     else:
         head = authority_letterhead(data, "QĐ", issuer, number, day)
         # A superior does not rest its decision on the authority's regulation.
         own = () if issuer else authority_legal_bases(data)
-        bases = (powers_of(data, issuer), *emulation_law(data.document_date), *own)
+        bases = (powers_of(data, issuer), *law, *own)
     return (
         head,
         DRAFT_NOTICE,
@@ -115,12 +131,19 @@ def letter_opening(data: DocumentData, about: str, to: str) -> tuple[Block, ...]
     return head, DRAFT_NOTICE, Addressees((to,))
 
 
+def _day_of_cluster_submission(data: DocumentData) -> date:
+    """Return a day on which the cluster's submission was signed, or could be if the log shows no sign of it yet."""
+    if report := cluster_report(data.read, data.cycle):
+        return max(signing_day(data.details) or to_day(report["rx"]), data.document_date)
+    if any(award.decided_on for award in data.awards):
+        return as_of_typed_date(data).document_date
+    return earliest_signing_day(data)
+
+
 def _opening_blocks(
-    data: DocumentData, head: Letterhead, sign: str, kind: str, subject: str, to: str | None
+    data: DocumentData, head: Letterhead, title: Title, to: str | None, law: tuple[str, ...]
 ) -> tuple[Block, ...]:
-    # A submission is the one document of a cluster or unit on which an award's legality rests.
-    law = emulation_law(as_of_typed_date(data).document_date) if sign == "TTr" else ()
-    blocks: list[Block] = [head, DRAFT_NOTICE, Title(kind, subject)]
+    blocks: list[Block] = [head, DRAFT_NOTICE, title]
     if to is not None:
         blocks.append(Addressees((to,)))
     if bases := (*law, *year_legal_bases(data)):

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import BulletList, Paragraph
 from services.portal.core.documents.body import assemble_document
+from services.portal.core.documents.legal_bases import decision_number
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signatures import authority_signature_blocks
 from services.portal.core.documents.subjects import YEAR
 from services.reporting.projections.officers.officers import read_officers
+from thidua.text import display_date
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
@@ -31,6 +34,10 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
     """Build the draft decision that recognises the year's chair and deputies."""
     officers = _officers_to_recognise(data)
     data = data.as_of_date(max(officer.on or "" for officer in officers))
+    decided_on = None
+    if all(officer.status == "recognised" for officer in officers):
+        decided_on = data.document_date.isoformat()
+        data = _with_recorded_decision(data, officers)
     data = as_of_typed_date(data)
     named = [
         (data.formatter.label("office", officer.office), data.unit_full_name(officer.unit))
@@ -41,7 +48,10 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
         data,
         "Quyết định công nhận",
         *decision_opening(
-            data, f"Về việc công nhận {offices} năm {data.year_label}", data.cluster_name
+            data,
+            f"Về việc công nhận {offices} năm {data.year_label}",
+            data.cluster_name,
+            decided_on=decided_on,
         ),
         Paragraph(f"Công nhận {offices} của {data.cluster_name} năm {data.year_label}:", "Điều 1."),
         BulletList(tuple(f"{office}: {unit}" for office, unit in named)),
@@ -51,6 +61,20 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
         ),
         *authority_signature_blocks(data, "Như Điều 2"),
     )
+
+
+def _with_recorded_decision(data: DocumentData, officers: list[OfficerStep]) -> DocumentData:
+    """
+    Fill in the number and date of the decision, if a single one recognised all *officers*.
+
+    They remain blanks, so that a paper that was printed without them still agrees with the log.
+    """
+    decisions = {(decision_number(officer.basis or ""), officer.on) for officer in officers}
+    if len(decisions) > 1:
+        return data
+    [(number, _)] = decisions
+    recorded = {"so": number, "ngay": display_date(data.document_date)}
+    return replace(data, details=data.details.assuming(recorded))
 
 
 def _officers_to_recognise(data: DocumentData) -> list[OfficerStep]:
