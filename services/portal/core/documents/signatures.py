@@ -8,6 +8,7 @@ from services.portal.core.documents.blocks import DOTS, Block, Signature, Signat
 from services.portal.core.documents.letterheads import body_key
 from services.portal.core.documents.signers import (
     Signer,
+    head_title_behind,
     roles_for_body,
     roles_for_chair,
     roles_for_delegate,
@@ -15,6 +16,7 @@ from services.portal.core.documents.signers import (
     signer_title_for_organisation,
     statutory_head,
 )
+from services.reporting.projections.pledge.pledge_queries import find_signer_role
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -98,7 +100,17 @@ def issuer_signer(data: DocumentData, issuer: str | None) -> Signer:
 def unit_signer(data: DocumentData, unit: str) -> Signer:
     """Return who signs for a member unit."""
     name = data.unit_full_name(unit)
-    return _ask_signer(data, unit, name, statutory_head(name) or data.unit_head_title)
+    head = statutory_head(name) or _head_in_pledge(data, unit) or data.unit_head_title
+    return _ask_signer(data, unit, name, head)
+
+
+def _head_in_pledge(data: DocumentData, unit: str) -> str | None:
+    """Return the title of a unit's head as its signature of this year's pledge, or else of last year's, shows it."""
+    for cycle in (data.cycle, data.cycle_at_year_offset(-1)):
+        signed = find_signer_role(data.read, cycle, unit)
+        if signed and data.precedes_signing(signed.rx):
+            return head_title_behind(data.unit_full_name(unit), signed.role)
+    return None
 
 
 def unit_head_name(data: DocumentData, unit: str) -> str:

@@ -42,6 +42,7 @@ _IN_CHARGE: Final = re.compile(r"[\s,(-]+(?:phụ trách|thường trực|điề
 _HEAD_OF_DIVISION: Final = re.compile(
     r"chánh văn phòng|vụ trưởng|trưởng (?:phòng|ban|khoa)", re.IGNORECASE
 )
+_HEAD_WORD: Final = re.compile(r"^(?:chánh|trưởng) | trưởng$", re.IGNORECASE)
 _HEAD_BY_SHORT_FORM: Final = {
     "thứ trưởng": "Bộ trưởng",
     "phòng": "Trưởng phòng",
@@ -118,6 +119,17 @@ def statutory_head(body: str) -> str | None:
         or _begins_with(body, "Sở")
     )
     return title if is_fixed else None
+
+
+def head_title_behind(body: str, position: str) -> str | None:
+    """Return the title of a body's head if the *position* of somebody who signed for it shows it, as its name confirms."""
+    title = _title_behind(position)
+    # A "Chánh Thanh tra" heads an inspectorate, but is only an officer of any other body.
+    headed = _HEAD_WORD.sub("", title)
+    is_head = headed != title and _begins_with(body, headed)
+    if is_head or title == signer_title_for_organisation(body).title != _ANY_HEAD:
+        return title
+    return None
 
 
 def head_for_position(body: str, position: str) -> SignerTitle:

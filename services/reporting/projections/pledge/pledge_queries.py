@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from math import inf
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.reporting.projections.log.entries import last_arrival_time, snapshot_day
 from services.reporting.projections.officers.officers import officer_steps
@@ -155,6 +155,21 @@ def find_pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
         term=term,
         days_late=days_late(read, cycle, "pledge_sent", row["sent"]),
     )
+
+
+class SignerRole(NamedTuple):
+    """The position of whoever signed a pledge for a unit, and the time of the signature."""
+
+    role: str
+    rx: str
+
+
+def find_signer_role(read: ReadSnapshot, cycle: str, unit: str) -> SignerRole | None:
+    """Return the position in which a unit's latest signature of a cycle's pledge was made, if it has signed."""
+    for row in reversed(read.rows(signatures, cycle=cycle)):
+        if row["unit"] == unit and row["signer_role"]:
+            return SignerRole(row["signer_role"], row["rx"])
+    return None
 
 
 def find_campaign_launch(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:

@@ -5,7 +5,7 @@ import pytest
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.documents.blocks import DOTS, Signatures
 from services.portal.core.documents.details import Details
-from services.portal.core.documents.signers import roles_for_delegate
+from services.portal.core.documents.signers import head_title_behind, roles_for_delegate
 from services.portal.features.documents.catalogue import (
     DOCUMENT_KINDS,
     available_documents,
@@ -36,6 +36,22 @@ COMMITTEE = "Ủy ban nhân dân tỉnh Hải Vân"
 )
 def test_a_deputy_signs_instead_of_the_head_and_an_officer_by_order(body, position, roles):
     assert roles_for_delegate(body, position) == roles
+
+
+@pytest.mark.parametrize(
+    ("body", "position", "head"),
+    [
+        ("Thanh tra tỉnh", "Phó Chánh Thanh tra", "Chánh Thanh tra"),
+        ("Ban Quản lý Khu kinh tế", "Phó Trưởng ban", "Trưởng ban"),
+        ("Chi cục Dân số", "Quyền Chi cục trưởng", "Chi cục trưởng"),
+        ("Trường Mẫu", "Hiệu trưởng", "Hiệu trưởng"),
+        ("Công ty Mẫu", "Chánh Văn phòng", None),
+        ("Công ty Mẫu", "Trưởng phòng", None),
+        ("Thanh tra tỉnh", "Đại diện", None),
+    ],
+)
+def test_a_position_shows_the_heads_title_only_if_it_fits_the_bodys_name(body, position, head):
+    assert head_title_behind(body, position) == head
 
 
 def test_the_return_of_a_dossier_is_signed_by_whoever_is_entered(tmp_path):
