@@ -29,6 +29,7 @@ from services.reporting.projections.recording.records import (
     read_paper_records,
 )
 from services.reporting.projections.reports.report_queries import list_reports
+from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import (
     list_cross_check_teams,
@@ -162,12 +163,19 @@ class CycleView:
     def unused_steps(self) -> frozenset[str]:
         """The steps that the cluster does not use this year."""
         unused = unused_steps(self.request.read, self.progress_board)
-        if self._needs_registration:
+        if self.needs_registration:
             return unused - {"registration"}
         return unused
 
+    @property
+    def titles_need_registration(self) -> bool:
+        """Whether only registered units are eligible for titles, as they are until a rulebook says otherwise."""
+        rulebook = find_rulebook(self.request.read, self.cycle)
+        return rulebook is None or rulebook.rules.requirements.registration
+
     @cached_property
-    def _needs_registration(self) -> bool:
+    def needs_registration(self) -> bool:
+        """Whether a member that does not register may lose its eligibility or its cross-check."""
         return units.needs_registration(self.request.ledger.units, self.cycle, self.request.now)
 
     @cached_property
@@ -294,7 +302,7 @@ class CycleView:
             for blocked in self.blocked_tasks
             if any(step.task.name == task.name for step in blocked.steps)
         ]
-        if isinstance(task.offer.data, u.ParticipationRegistered) and self._needs_registration:
+        if isinstance(task.offer.data, u.ParticipationRegistered) and self.needs_registration:
             # The sheet of an unregistered unit may be accepted, but earns no title.
             sheets = (one for one in others if isinstance(one.offer.data, u.ScoreSheetSubmittedV3))
             blocks += (sheet for sheet in sheets if sheet.is_asked)

@@ -217,8 +217,10 @@ class ParticipationRegistered(EventData):
                     "A withdrawal requires that of the score sheet first.",
                 ),
                 effect=Bilingual(
-                    "Bản đính chính giữ ngày đăng ký ban đầu. Đơn vị đã rút đăng ký không được xếp hạng.",
-                    "A correction keeps the original date. A unit whose registration is withdrawn is not ranked.",
+                    "Bản đính chính giữ ngày đăng ký ban đầu. Đơn vị đã rút đăng ký không được xếp hạng, "
+                    "trừ khi quy chế không yêu cầu đăng ký hoặc đơn vị có điểm cụm thống nhất.",
+                    "A correction keeps the original date. A unit whose registration is withdrawn is not ranked, "
+                    "unless the rulebook requires none or the unit has agreed scores.",
                 ),
             ),
             mending=Bilingual(
