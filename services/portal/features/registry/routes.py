@@ -22,7 +22,10 @@ from services.reporting.projections.awards.title_holders import current_title_ho
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.officers import officers_by_year
 from services.reporting.projections.registry.imported_awards import list_imported_awards
-from services.reporting.projections.registry.members import list_cluster_members
+from services.reporting.projections.registry.members import (
+    list_cluster_members,
+    list_members_at_any_time,
+)
 from services.reporting.projections.registry.unit_queries import (
     Unit,
     all_clusters,
@@ -157,7 +160,7 @@ class _UnitYear(NamedTuple):
 def _unit_results_by_year(
     read: ReadSnapshot, unit: Unit, imported: list[ImportedAward]
 ) -> list[_UnitYear]:
-    """Return each year of the unit's clusters or imported awards, newest first."""
+    """Return each year in which the unit was a member or has a result, newest first."""
     by_year: dict[str, list[ImportedAward]] = {}
     for award in imported:
         by_year.setdefault(award.year_name, []).append(award)
@@ -174,6 +177,8 @@ def _unit_results_by_year(
             next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
         )
         awards = [award for award in read_awards(read, cycle.cycle).rows if award.unit == unit.unit]
+        if not (place or awards or unit.unit in list_members_at_any_time(read, cycle.cycle)):
+            continue
         kind = cluster_year_kind(read, cycle.authority, cycle.cluster, cycle.year)
         earlier, is_outdated = (
             by_year.pop(kind.span(cycle.year), []),

@@ -22,11 +22,13 @@ from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.movement import list_good_practice_examples
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch
+from services.reporting.projections.registry.members import read_leaving_days
 from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.reports.period_reports import list_period_reports
 from services.reporting.projections.reports.report_queries import list_reports, submitted_reports
@@ -122,6 +124,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "missing": missing_documents_by_unit(read, cycle, sent).get(code),
                 "line": next((line for line in lines if line.unit == code), None),
                 "ranking": ranked,
+                "has_left": code in read_leaving_days(read, cycle, snapshot_day(read), {code}),
                 "classed": classes.class_for_unit(code) if classes else None,
                 "scores": read_unit_scores(read, cycle, code),
                 "criteria": {item.code: item for item in criteria},

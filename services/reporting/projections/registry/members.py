@@ -62,6 +62,11 @@ def list_year_members(read: ReadSnapshot, cycle: str, day: date) -> list[str]:
     )
 
 
+def list_members_at_any_time(read: ReadSnapshot, cycle: str) -> list[str]:
+    """Return the units that are members on at least one day of a cycle's year."""
+    return list(members_since(read_registry(read, cycle), Frame(cycle), date.min))
+
+
 def read_joining_days(read: ReadSnapshot, cycle: str) -> Mapping[str, date]:
     """Return the first day of each member that joined after the year began."""
     return joining_days(read_registry(read, cycle), Frame(cycle))
