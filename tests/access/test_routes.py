@@ -262,6 +262,8 @@ async def test_anonymous_visitors_get_checkpoints_but_no_entries_earlier_states_
             "/a-future-page",
         ):
             assert (await client.get(path)).status_code == 401, path
+        home = await client.get("/?nam=2019&as_of=3")
+        assert home.headers["location"] == "/ket-qua?nam=2019"
         page = await client.get(f"/don-vi/{MEMBER}", headers={"accept": "text/html"})
         assert page.status_code == 401
         assert 'id="stored-words"' in page.text

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final
+from urllib.parse import urlencode
 
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import JSONResponse, RedirectResponse
@@ -87,7 +88,10 @@ class PortalAccessCallbacks:
         prefix = "/en" if f"{path}/".startswith("/en/") else ""
         if document["status"] == HTTPStatus.UNAUTHORIZED:
             if path.removeprefix(prefix) in ("", "/"):
-                return RedirectResponse(f"{prefix}{DECIDED_RESULTS}", HTTPStatus.SEE_OTHER)
+                results = f"{prefix}{DECIDED_RESULTS}"
+                if year := Request(scope).query_params.get("nam"):
+                    results += f"?{urlencode({'nam': year})}"
+                return RedirectResponse(results, HTTPStatus.SEE_OTHER)
             if "text/html" in Request(scope).headers.get("accept", ""):
                 render = self._pages[prefix].sign_in_page
                 try:
