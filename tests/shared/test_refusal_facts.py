@@ -63,3 +63,12 @@ def test_every_fact_of_a_refusals_text_is_given_by_every_judge_that_refuses() ->
     }
     # A list of names that is not complete has no value to quote.
     assert {code.split()[0] for code in missing} <= {"SCHEMA_INVALID"}, missing
+
+
+def test_a_refusal_that_is_about_no_title_quotes_none() -> None:
+    refusal = CATALOGUE[Code.DECISION_UNFOUNDED]
+    facts = {"unit": "LCA", "title": "", "missing": ["award-decided"]}
+    words = refusal.words(facts)
+    assert words.detail_vi.startswith("“LCA”: còn thiếu")
+    assert words.detail_en.startswith("“LCA”: missing")
+    assert refusal.words(facts | {"title": "co"}).detail_vi.startswith("“LCA”, “co”: ")

@@ -259,8 +259,8 @@ class Refusal:
         return Words(
             title_vi=terms.say(self.title_vi),
             title_en=self.title_en,
-            detail_vi=terms.say(self.detail_vi).format_map(vi),
-            detail_en=format_sentence(self.detail_en, en),
+            detail_vi=terms.say(_without_empty_items(self.detail_vi, vi)).format_map(vi),
+            detail_en=format_sentence(_without_empty_items(self.detail_en, en), en),
             fix_vi=terms.say(self.fix_vi).format_map(vi),
             fix_en=format_sentence(self.fix_en, en),
         )
@@ -272,6 +272,7 @@ _NUMBER: Final = re.compile(r"-?\d{1,30}(?:\.\d{1,30})?")
 _QUANTITIES: Final = frozenset({"given", "expected", "min", "max", "step"})
 """The facts in which a number is an amount. Elsewhere, 1.10 may be a criterion."""
 _QUOTED_PLACEHOLDER: Final = re.compile(r"“\{(\w+)\}”")
+_FURTHER_ITEM: Final = re.compile(r", “\{(\w+)\}”")
 ELSEWHERE: Final = {"fault": "needed", "other": "holds"}
 """Alternative names under which some refusals store a fact; names already in a log cannot be changed."""
 
@@ -280,6 +281,11 @@ ELSEWHERE: Final = {"fault": "needed", "other": "holds"}
 def _quoted_placeholders(template: str) -> frozenset[str]:
     """Return the placeholders that *template* puts in quotation marks; their values are shown untranslated."""
     return frozenset(_QUOTED_PLACEHOLDER.findall(template))
+
+
+def _without_empty_items(template: str, values: Mapping[str, str]) -> str:
+    """Drop the quoted items after a comma that have no value, such as the title in a refusal that is about none."""
+    return _FURTHER_ITEM.sub(lambda item: item[0] if values[item[1]] else "", template)
 
 
 def _format_refusal_detail(fact: object) -> str:
