@@ -208,6 +208,8 @@ def serve_proxy(
         access_log=False,
         server_header=False,
         date_header=False,
+        # The default of five seconds would close a connection just as a page asks for the status again.
+        timeout_keep_alive=30,
         timeout_graceful_shutdown=1,
     )
     server = uvicorn.Server(config)
