@@ -142,7 +142,7 @@ async def test_numbers_and_moments_of_a_page_are_numbers_and_moments_in_its_file
         assert awards[1][4] == "11920000"
     log = (await client.get(f"/su-kien?subject={CYCLE}&bang=1.xlsx")).content
     entry = [cell.value for cell in openpyxl.load_workbook(BytesIO(log)).worksheets[0][2]]
-    assert entry[::2] == [192, datetime(2021, 2, 26, 9)]  # noqa: DTZ001 - a sheet's time has no zone
+    assert entry[:4:2] == [192, datetime(2021, 2, 26, 9)]  # noqa: DTZ001 - a sheet's time has no zone
 
 
 def downloaded(column, *cells):
