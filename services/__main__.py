@@ -98,6 +98,8 @@ def run(
         loop="uvloop",
         http=HeadsInTime,
         ws="none",
+        # httpx reuses a connection for five seconds, which is the default here too. A request at that moment was lost.
+        timeout_keep_alive=30,
         timeout_graceful_shutdown=REQUESTS_SECONDS,
     )
     server = Server(config)
