@@ -187,6 +187,9 @@ def test_the_seed_year_with_a_browser_on_each_desk_ends_as_it_did(
         year.play(wanted)
         outcome = box.outcome()
         door.close()
+        # A page that follows the log would report the site's end as a failed request.
+        for person in year.people.values():
+            person.page.close()
 
     assert (outcome["chair"], outcome["deputy"]) == ("LCA", "HGI")
     assert (outcome["signatures"], outcome["reward_total"]) == (7, 47_680_000)
