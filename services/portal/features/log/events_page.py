@@ -28,7 +28,7 @@ from thidua.contracts import SERVICES, service_of
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import ChairElected, VoteCast
 from thidua.contracts.pledges import PledgeSigned
-from thidua.contracts.units import ReportSubmitted
+from thidua.contracts.units import ReportSubmittedV3
 from thidua.text import collation_key
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 PATH: Final = "/su-kien"
-MAIN_EVENTS: Final = (ReportSubmitted, VoteCast, ChairElected, PledgeSigned)
+MAIN_EVENTS: Final = (ReportSubmittedV3, VoteCast, ChairElected, PledgeSigned)
 COALESCE_SECONDS: Final = 0.5
 """The least time between two updates of the list. An entry after a quiet spell is shown at once."""
 FLOOD_ENTRIES: Final = 50
