@@ -238,7 +238,7 @@ def test_what_changed_between_two_positions_is_told_row_by_row(
     assert "+ standings BVHTTDL/BGPB/2020 1 LCA: mới / new" in result.stdout
     document = told(run(sealed_year, tmp_path, *between, "--json"))
     assert {one["model"] for one in document["changes"]} == {
-        "cycles", "ranking", "scores", "keys", "search", "timeline",
+        "cycles", "ranking", "ranking-reasons", "scores", "keys", "search", "timeline",
     }  # fmt: skip
     none = run(sealed_year, tmp_path, "diff", "--between", str(ranked), str(ranked))
     assert "Không số liệu nào đổi" in none.stdout
