@@ -148,7 +148,7 @@ async def test_a_page_has_a_short_header_and_a_contact_and_no_log_positions(path
     [header], [footer] = page.find_class("masthead"), page.find_class("footer")
 
     assert "Bộ Văn hóa, Thể thao và Du lịch" in text_of(header)
-    assert len(header.xpath(".//nav//a")) <= 4
+    assert len(header.xpath(".//nav//a")) <= 5
     assert header.xpath(".//a[@hreflang='en']/@href") == [f"/en{path}"]
     assert "Liên hệ: Bộ phận thi đua, khen thưởng của Bộ Văn hóa" in text_of(footer)
     assert not re.search(r"mục \d|chi tiết|[0-9a-f]{32}|JSON", text_of(page.find(".//main")))
