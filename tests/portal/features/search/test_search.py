@@ -102,9 +102,9 @@ async def test_a_filter_that_was_left_open_asks_for_everything(client: httpx.Asy
     everything = await client.get("/su-kien")
     left_open = await client.get("/su-kien?subject=&unit=&type=")
     assert left_open.status_code == 200
-    assert left_open.text.count("<tr>") == everything.text.count("<tr>")
+    assert left_open.text.count("<tr") == everything.text.count("<tr")
     reports = await client.get(f"/su-kien?subject={CYCLE}&unit=LCA&type={u.ReportSubmitted.TYPE}")
-    assert reports.text.count("<tr>") == 2
+    assert reports.text.count("<tr") == 2
     assert f'<option value="{u.ReportSubmitted.TYPE}" selected>' in reports.text
 
 
