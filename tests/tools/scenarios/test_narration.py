@@ -46,7 +46,8 @@ def last_line(log, language=Language.EN):
 def test_a_year_is_told_in_a_few_lines_that_count_every_entry_once(path, tmp_path):
     lines, entries = narrate(path, tmp_path)
     assert 10 <= len(lines) <= MAX_LINES
-    assert sum(map(int, re.findall(r"(\d+) (?:×|more)", "\n".join(lines)))) == entries
+    counts = re.findall(r"\d+(?= ×)|(?<=other entries: )\d+", "\n".join(lines))
+    assert sum(map(int, counts)) == entries
 
 
 @pytest.mark.slow
