@@ -72,9 +72,9 @@ def as_saved_by_a_browser(kept: Iterable[str]) -> list[str]:
 
 @contextmanager
 def both_verifiers(
-    folder: Path, form: Callable[[list[str]], list[str]] = list
+    folder: Path, form: Callable[[list[str]], list[str]] = list, *, alone: bool = True
 ) -> Iterator[Callable[[Operator], dict[str, Reports]]]:
-    """Yield a function that seals an operator's log in *folder*, and verifies it alone and with the receipts in some *form*."""
+    """Yield a function that seals an operator's log in *folder*, and verifies it *alone* and with the receipts in some *form*."""
     command = ["node", Path(__file__).with_name("verify_many.mjs")]
     pipe = subprocess.PIPE
     with subprocess.Popen(command, stdin=pipe, stdout=pipe, encoding="utf-8") as node:
@@ -92,8 +92,11 @@ def both_verifiers(
 
         def seal_and_verify(operator: Operator) -> dict[str, Reports]:
             Copy(folder, operator.signer, operator.policy).sealed_again(operator.raw)
-            alone = verify(operator, [])
-            with_receipts = verify(operator, form(operator.kept)) if operator.kept else alone
-            return {"alone": alone, "with receipts": with_receipts}
+            reports = {"with receipts": verify(operator, form(operator.kept))}
+            if not alone:
+                return reports
+            if not operator.kept:
+                return {"alone": reports["with receipts"], **reports}
+            return {"alone": verify(operator, []), **reports}
 
         yield seal_and_verify

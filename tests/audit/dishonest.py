@@ -68,14 +68,17 @@ class Sent(NamedTuple):
 
 class HonestYear(PureDoor):
     """
-    The seed year up to the chair's election, on a log that is not a sandbox. Its keys are under *folder*.
+    The seed year up to *end*, by default the chair's election, on a log that is not a sandbox. Its keys are under *folder*.
 
     ``successors`` holds the id and the key that replaced the first key of a unit or of the door.
     """
 
-    def __init__(self, folder: Path, judge_version: int | None = None) -> None:
+    def __init__(
+        self, folder: Path, judge_version: int | None = None, end: datetime | None = None
+    ) -> None:
         seed = read_scenario(SEED)
-        lines = tuple(line for line in seed.lines if line.arrival_time < at("11-21 09:45"))
+        end = end or at("11-21 09:45")
+        lines = tuple(line for line in seed.lines if line.arrival_time < end)
         setup = seed.setup.model_copy(update={"origin": ORIGIN, "judge_version": judge_version})
         self.scenario = dataclasses.replace(
             seed, setup=setup, lines=lines, numbers=seed.numbers[: len(lines)]

@@ -31,7 +31,7 @@ def year(tmp_path_factory):
 @pytest.fixture(scope="module")
 def codes(tmp_path_factory):
     """Return a function that gives the exit codes of the Python and the JavaScript verifier."""
-    with both_verifiers(tmp_path_factory.mktemp("archive")) as verify:
+    with both_verifiers(tmp_path_factory.mktemp("archive"), alone=False) as verify:
         yield lambda operator: [report.exit_code for report in verify(operator)["with receipts"]]
 
 

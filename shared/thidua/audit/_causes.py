@@ -49,6 +49,7 @@ class Cause(NamedTuple):
     is_restore: bool = False
     kept: int = 0
     """The number of entries that a restore kept."""
+    restored_ms: int = 0
 
 
 @dataclass(slots=True)
@@ -157,6 +158,7 @@ class Causes:
                     f"the restore at entry {restore.position}",
                     is_restore=True,
                     kept=restore.kept,
+                    restored_ms=max(restore.rx_ms, restore.signed_ms),
                 )
         for kid in loss.needed_keys:
             if self._had_key_ended(kid, loss):

@@ -12,6 +12,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from thidua.audit._caveats import short_type
+from thidua.audit._lost_order import owner_of
 from thidua.audit._result_order import ResultOrder
 from thidua.audit._timing_review import changes_days_late
 from thidua.clock import from_ms, to_ms
@@ -172,9 +173,8 @@ def _item_of(event: Event) -> tuple[str, ...]:
         fields = fields["item"]
     elif kind == "report-withdrawn":
         kind = "report-submitted"
-    office = fields.get("member") or fields.get("unit") or event.unit or event.source
     period = fields.get("kind") if kind == "report-submitted" else ""
-    return str(fields.get("ballot") or kind), str(office), str(period)
+    return str(fields.get("ballot") or kind), owner_of(kind, fields, event), str(period)
 
 
 def _tied_until_report_date(ranking: u.RankingConsolidatedV3, steps: list[str]) -> set[str]:

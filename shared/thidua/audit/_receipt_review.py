@@ -25,8 +25,9 @@ from thidua.audit._caveats import (
     short_type,
 )
 from thidua.audit._effects import Effects
+from thidua.audit._lost_order import LostOrder
 from thidua.audit._reentries import Reentries
-from thidua.audit._summaries import describe_event, format_day, office_names
+from thidua.audit._summaries import describe_event, describe_pair, format_day, office_names
 from thidua.client.receipts import DOOR, hash_in
 from thidua.clock import format_ms, from_ms, parse_ms, to_ms
 from thidua.contracts import CONTRACTS, SERVICES, service_of
@@ -145,9 +146,11 @@ class ReceiptReview:
                 queue = self._queue_name(service_of(envelope.type) or "", envelope.subject)
                 self._waiting.setdefault(queue, []).append(arrival)
         self._receipts_by_position: dict[int, list[ReceiptClaims]] = {}
+        self._receipts_by_event: dict[str, list[ReceiptClaims]] = {}
         self._received: dict[str, list[int]] = {}
         for claims, _ in kept.receipts:
             self._receipts_by_position.setdefault(claims.position, []).append(claims)
+            self._receipts_by_event.setdefault(claims.hash, []).append(claims)
             self._received.setdefault(claims.hash, []).append(parse_ms(claims.rx))
         for arrival in self._arrivals:
             self._received.setdefault(arrival.hash, []).append(arrival.rx_ms)
@@ -162,6 +165,9 @@ class ReceiptReview:
         originals = {name: kept.events[name] for name in self._envelopes}
         self._reentries = Reentries(originals, self._received, causes)
         self._effects = Effects(folds, self._reentries.received)
+        self._order = LostOrder(self._reentries.received, self._lost_position)
+        self._repaired: dict[tuple[str, Cause], None] = {}
+        """Each year or registry in which a receipt shows a restore's loss, in order."""
 
     def is_confirmed(self, event: Event) -> bool:
         """Return whether the publisher has confirmed the arrival time of *event*, with the same key that signed the event."""
@@ -192,7 +198,9 @@ class ReceiptReview:
         self._matching.update(claims for claims in claimed if claims.names(entry))
         name = hash_in(entry) if event is None else event.hash
         if event is not None and entry.is_recorded:
-            self._effects.observe(entry, event, self._reentries.observe(entry, event))
+            originals = self._reentries.observe(entry, event)
+            self._effects.observe(entry, event, originals)
+            self._order.observe(entry, event, may_be_reentry=bool(originals))
         if name not in self._wanted:
             return
         self._logged[name] = _LoggedEventDetails(
@@ -217,6 +225,7 @@ class ReceiptReview:
         for arrival in self._arrivals:
             if self._is_signed_by_door(arrival.jws, arrival.origin, arrival.hash):
                 self._compare_arrival_receipt_with_log(arrival)
+        self._report_doubtful_pairs()
         for claims_of_publisher, _ in self._kept.countersignatures:
             logged = self._logged.get(claims_of_publisher.hash)
             if logged is not None and logged.is_confirmed:
@@ -238,6 +247,35 @@ class ReceiptReview:
                     "không có trong sổ, và không có biên nhận cho thấy cổng đã nhận",
                     "not in the log, and no receipt shows that the door received it",
                 )
+
+    def _lost_position(self, name: str) -> int | None:
+        receipts = self._receipts_by_event.get(self._reentries.original(name), ())
+        lost = [(claims.rx, claims.position) for claims in receipts if claims not in self._matching]
+        if not lost:
+            return None
+        return min(lost)[1]
+
+    def _report_doubtful_pairs(self) -> None:
+        names = office_names(self._authentic)
+        pairs = {
+            pair: subject
+            for subject, restore in self._repaired
+            for pair in self._order.doubtful_pairs(subject, restore)
+        }
+        for pair, subject in pairs.items():
+            summary = describe_pair(names, pair)
+            self._report(
+                Caveat(
+                    "events-reordered",
+                    "V18",
+                    pair.first.position,
+                    in_language(summary, Language.VI),
+                    in_language(summary, Language.EN),
+                    affected_results(service_of(pair.second.type) or "", subject),
+                    Severity.INCONCLUSIVE,
+                    summary=summary,
+                )
+            )
 
     def _queue_name(self, service: str, subject: str) -> str:
         # A sandbox keeps one clock for each subject.
@@ -437,6 +475,8 @@ class ReceiptReview:
     ) -> None:
         """Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass."""
         cause = self._causes.find(loss)
+        if cause is not None and cause.is_restore and (event := self._event_named(name)):
+            self._repaired[event.subject, cause] = None
         if cause is None:
             self._add_caveat(kind, Severity.FAILURE, name, *text, received_ms=loss.received_ms)
         elif (
@@ -481,11 +521,16 @@ class ReceiptReview:
         vi, en = f"{label}: {vi}{why.vi}", en + why.en
         self._report(Caveat(kind, "V18", position, vi, en, affects, severity, summary=summary))
 
+    def _event_named(self, name: str) -> Envelope | Event | None:
+        if name in self._envelopes or name not in self._logged:
+            return self._envelopes.get(name)
+        return self._logged[name].event
+
     def _summarise(self, kind: str, name: str, received_ms: int | None) -> str:
         logged = self._logged.get(name)
         logged_ms = 0 if logged is None else logged.rx_ms
         received_ms = received_ms or min(self._received.get(name, [logged_ms]))
-        if event := self._envelopes.get(name) or (logged and logged.event):
+        if event := self._event_named(name):
             names, who = office_names(self._authentic), event.onbehalfof or event.source
             what = describe_event(names, who, event.type, received_ms)
         else:

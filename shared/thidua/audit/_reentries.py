@@ -89,7 +89,11 @@ class Reentries:
 
     def received(self, name: str) -> list[int]:
         """Return the times on the receipts of an event, or of the original for which it stands."""
-        return self._received.get(self._originals.get(name, name), [])
+        return self._received.get(self.original(name), [])
+
+    def original(self, name: str) -> str:
+        """Return the hash of the original for which an event stands, or else its own."""
+        return self._originals.get(name, name)
 
     def _follows_restore(self, reentry: Reentry, loss: Loss) -> bool:
         loss = loss._replace(resent_ms=reentry.rx_ms)

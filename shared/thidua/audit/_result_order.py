@@ -37,7 +37,7 @@ RECORDED_AFTER_CLOSING: Final = frozenset({"written-opinion-received", "attendan
 _MAX_CAUSES: Final = 1_000
 
 
-class _Act(NamedTuple):
+class Act(NamedTuple):
     """An event that an office signed. Events of one ``chain`` can only be recorded in the order of their signing."""
 
     hash: str
@@ -54,14 +54,14 @@ class _Result(NamedTuple):
     position: int
     ballot: str | None
     rx_ms: int
-    acts: tuple[_Act, ...]
+    acts: tuple[Act, ...]
     deadline_ms: int | None
 
 
 @dataclass(slots=True)
 class _OpenBallot:
     closes_ms: int | None = None
-    acts: list[_Act] = field(default_factory=list)
+    acts: list[Act] = field(default_factory=list)
 
 
 class ResultOrder:
@@ -72,7 +72,7 @@ class ResultOrder:
         self._results: defaultdict[str, list[_Result]] = defaultdict(list)
         """The results by year, and by authority."""
         self._ballots: defaultdict[tuple[str, str], _OpenBallot] = defaultdict(_OpenBallot)
-        self._causes: OrderedDict[str, tuple[_Act, ...]] = OrderedDict()
+        self._causes: OrderedDict[str, tuple[Act, ...]] = OrderedDict()
         """The acts behind each of the latest entries. A result follows its cause closely."""
 
     def observe(self, entry: Entry, event: Event, *, may_be_reentry: bool) -> None:
@@ -87,15 +87,8 @@ class ResultOrder:
             ballot.closes_ms = to_ms(fields["closes"])
         deadline_ms = None
         if not event.source.startswith("/services/"):
-            act = _Act(
-                event.hash,
-                kind,
-                _chain(entry, event),
-                entry.rx_ms,
-                to_ms(event.time),
-                may_be_reentry,
-            )
-            acts: tuple[_Act, ...] = (act,)
+            act = act_of(entry, event, may_be_reentry=may_be_reentry)
+            acts: tuple[Act, ...] = (act,)
             ballot.acts.append(act)
         elif kind in {"ballot-closed", "ballot-voided"}:
             acts, deadline_ms = self._end_of(ballot, entry, event)
@@ -112,7 +105,7 @@ class ResultOrder:
 
     def _end_of(
         self, ballot: _OpenBallot, entry: Entry, event: Event
-    ) -> tuple[tuple[_Act, ...], int | None]:
+    ) -> tuple[tuple[Act, ...], int | None]:
         """Return the acts, or the deadline, by which the service ended a ballot."""
         if ballot.closes_ms is not None and ballot.closes_ms <= entry.rx_ms:
             return (), ballot.closes_ms
@@ -128,7 +121,7 @@ class ResultOrder:
     ) -> bool:
         """Return whether *event*, first received at *received_ms*, is known to have kept its side of each result after entry *kept*."""
         kind = short_type(event.data.TYPE)
-        own = _Act(event.hash, kind, _chain(entry, event), received_ms, 0, is_reentered)
+        own = Act(event.hash, kind, _chain(entry, event), received_ms, 0, is_reentered)
         for result in self._results.get(event.subject, ()):
             if result.position <= kept or any(act.hash == event.hash for act in result.acts):
                 continue
@@ -141,36 +134,53 @@ class ResultOrder:
                 return False
         return True
 
-    def _first_preceded(self, own: _Act, result: _Result) -> bool:
+    def _first_preceded(self, own: Act, result: _Result) -> bool:
         if result.deadline_ms is not None:
             return own.rx_ms < result.deadline_ms
-        return any(own.rx_ms < self._earliest(act) or _is_chained(own, act) for act in result.acts)
+        return any(
+            own.rx_ms < earliest_arrival(act, self._received) or is_chained(own, act)
+            for act in result.acts
+        )
 
-    def _first_followed(self, own: _Act, result: _Result) -> bool:
+    def _first_followed(self, own: Act, result: _Result) -> bool:
         if result.deadline_ms is not None:
             # The lost entries may have extended the ballot.
             return result.deadline_ms < own.rx_ms and own.kind not in RECORDED_AFTER_CLOSING
         if not result.acts:
             return result.rx_ms < own.rx_ms
-        return all(self._latest(act) < own.rx_ms or _is_chained(own, act) for act in result.acts)
+        return all(
+            latest_arrival(act, self._received) < own.rx_ms or is_chained(own, act)
+            for act in result.acts
+        )
 
-    def _latest(self, act: _Act) -> int:
-        """Return the time by which an act is known to have first arrived."""
-        return min([act.rx_ms, *self._received(act.hash)])
 
-    def _earliest(self, act: _Act) -> int:
-        """Return the time before which an act cannot have arrived. Without its first receipt, only its signing shows that."""
-        latest = self._latest(act)
-        if latest < act.rx_ms:
-            return latest
-        if self._received(act.hash):
-            return min(latest, act.signed_ms)
-        return min(latest, act.signed_ms - CLOCK_TOLERANCE_MS)
+def act_of(entry: Entry, event: Event, *, may_be_reentry: bool) -> Act:
+    """Return what the order of a recorded event depends on."""
+    kind = short_type(event.data.TYPE)
+    return Act(
+        event.hash, kind, _chain(entry, event), entry.rx_ms, to_ms(event.time), may_be_reentry
+    )
+
+
+def latest_arrival(act: Act, received: Callable[[str], list[int]]) -> int:
+    """Return the time by which an act is known to have first arrived."""
+    return min([act.rx_ms, *received(act.hash)])
+
+
+def earliest_arrival(act: Act, received: Callable[[str], list[int]]) -> int:
+    """Return the time before which an act cannot have arrived. Without its first receipt, only its signing shows that."""
+    latest = latest_arrival(act, received)
+    if latest < act.rx_ms:
+        return latest
+    if received(act.hash):
+        return min(latest, act.signed_ms)
+    return min(latest, act.signed_ms - CLOCK_TOLERANCE_MS)
 
 
 def _chain(entry: Entry, event: Event) -> tuple[str, str]:
     return event.kid, entry.by.partition("/")[0]
 
 
-def _is_chained(own: _Act, other: _Act) -> bool:
+def is_chained(own: Act, other: Act) -> bool:
+    """Return whether one key's chain keeps two acts in their first order."""
     return own.chain == other.chain and not own.may_be_reentry and not other.may_be_reentry

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from thidua.audit._caveats import Caveat
+    from thidua.audit._lost_order import Pair
     from thidua.audit.authentic import Authenticity
     from thidua.audit.checks import Result
     from thidua.tlog.tiles import TileFolder
@@ -80,6 +81,31 @@ def describe_event(names: Mapping[str, str], source: str, wire_type: str, ms: in
         vi = f"{noun.vi} do máy chủ ghi ngày {day.vi}"
         return both(vi, f"The server's {noun.en} of {day.en}")
     return both(f"{noun.vi} của {who} ngày {day.vi}", f"{who}'s {noun.en} of {day.en}")
+
+
+def describe_pair(names: Mapping[str, str], pair: Pair) -> str:
+    """Return the sentence that names two lost events whose order has, or may have, changed."""
+    first, second = (
+        concat(
+            describe_event(names, one.sender, one.type, one.act.signed_ms),
+            both(f" (mục {one.position})", f" (entry {one.position})"),
+        )
+        for one in (pair.first, pair.second)
+    )
+    finding = both(
+        "được gửi lại sau khi khôi phục, nhưng các biên nhận chưa cho biết thứ tự ban đầu.",
+        "came back after a restore, and the receipts do not show their first order.",
+    )
+    if pair.is_reversed:
+        finding = both(
+            "được gửi lại sau khi khôi phục theo thứ tự ngược với ban đầu.",
+            "came back in the other order after a restore.",
+        )
+    advice = both(
+        "Hãy xem thứ tự của hai mục này có làm thay đổi kết quả hay không.",
+        "Check whether their order changes a result.",
+    )
+    return concat(first, both(" và ", " and "), second, " ", finding, " ", advice)
 
 
 def summarise(

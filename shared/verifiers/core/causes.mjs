@@ -43,7 +43,10 @@ export class Causes {
   // Return a recorded event that could have caused the loss, or null. Only a restore can move an event and leave its effect.
   find(loss) {
     const restore = this.restores.filter((one) => couldRestoreCause(one, loss)).at(-1);
-    if (restore) return { vi: `lần khôi phục ở mục số ${restore.position}`, en: `the restore at entry ${restore.position}`, isRestore: true, kept: restore.kept };
+    if (restore) {
+      const words = { vi: `lần khôi phục ở mục số ${restore.position}`, en: `the restore at entry ${restore.position}` };
+      return { ...words, isRestore: true, kept: restore.kept, restoredMs: Math.max(restore.rxMs, restore.signedMs) };
+    }
     const kid = loss.neededKeys?.find((one) => this.log.keys.get(one)?.endedAt < loss.position || this.log.keys.get(one)?.expires <= loss.overtakenMs);
     if (kid) return { vi: `việc khóa ${kid} hết hiệu lực`, en: `the end of the key ${kid}` };
     const correction = this.corrections.find((one) => couldCorrectionCause(one, loss));

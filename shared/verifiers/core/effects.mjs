@@ -3,21 +3,23 @@
 
 import { localDay } from "./caveats.mjs";
 import { DAY } from "./log.mjs";
+import { ownerOf } from "./lost_order.mjs";
 import { ResultOrder } from "./result_order.mjs";
 
 const DEADLINE_OF = { "participation-registered": "registration", "pledge-sent": "pledge_sent", "cluster-report-submitted": "cluster_report", "dossier-submitted": "dossier" };
 const shortType = (type) => String(type).split(".")[2] ?? type;
 
 // Return a name that is shared by the events of a year that can replace or withdraw each other.
-function itemOf({ type, data, onbehalfof, source }) {
+function itemOf(event) {
+  const { type, data } = event;
   let kind = shortType(type);
   let fields = data;
   if (kind.endsWith("-event-withdrawn")) {
     kind = shortType(data.event);
     fields = data.item ?? {};
   } else if (kind === "report-withdrawn") kind = "report-submitted";
-  const office = fields.member ?? fields.unit ?? onbehalfof ?? source.replace("/units/", "");
-  return JSON.stringify([fields.ballot ?? kind, office, kind === "report-submitted" && fields.kind]);
+  const owner = ownerOf(kind, fields, event);
+  return JSON.stringify([fields.ballot ?? kind, owner, kind === "report-submitted" && fields.kind]);
 }
 
 // Return the units that neither the total nor a step before the report's date separates from a neighbour.

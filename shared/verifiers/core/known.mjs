@@ -1,4 +1,4 @@
-// Written by `make golden`: the newest judge version, each event type with its Vietnamese name, and the types of results and votes.
+// Written by `make golden`: the newest judge version, each event type with its Vietnamese name, and the types whose order matters or does not.
 
 export const NEWEST_JUDGE = 9;
 export const EVENT_NAMES = new Map([
@@ -250,4 +250,64 @@ export const VOTE_TYPES = [
 export const RECORDED_AFTER_CLOSING = [
   "attendance-recorded",
   "written-opinion-received"
+];
+export const COMMUTING = [
+  [
+    "count-recorded",
+    "count-signed"
+  ],
+  [
+    "dossier-submitted"
+  ],
+  [
+    "partially-decrypted",
+    "tracker-checked"
+  ],
+  [
+    "participation-registered",
+    "pledge-signed",
+    "pledge-declined"
+  ],
+  [
+    "report-submitted",
+    "report-withdrawn",
+    "period-reported",
+    "score-sheet-submitted",
+    "target-result-reported"
+  ],
+  [
+    "secret-vote-cast",
+    "tracker-checked"
+  ],
+  [
+    "trustee-committed"
+  ],
+  [
+    "trustee-drill-passed",
+    "credential-registered"
+  ],
+  [
+    "trustee-key-confirmed"
+  ],
+  [
+    "trustee-published"
+  ],
+  [
+    "trustee-shares-sealed"
+  ],
+  [
+    "vote-cast",
+    "vote-corrected",
+    "written-opinion-received"
+  ]
+];
+export const OWN_ACTS = [
+  "count-recorded",
+  "credential-registered",
+  "invitation-accepted",
+  "key-rotated",
+  "secret-vote-cast",
+  "tracker-checked",
+  "vote-cast",
+  "vote-corrected"
 ];

@@ -5,8 +5,9 @@ import { Effects } from "./effects.mjs";
 import { UnreadableError } from "./errors.mjs";
 import { hashOf, isJwsSignedBy, parseJws } from "./jws.mjs";
 import { isKeyFor, signedTime } from "./log.mjs";
+import { LostOrder } from "./lost_order.mjs";
 import { Reentries } from "./reentries.mjs";
-import { describeEvent, formatDay } from "./summaries.mjs";
+import { describeEvent, describePair, formatDay } from "./summaries.mjs";
 
 const isText = (...values) => values.every((value) => typeof value === "string");
 const isTimed = ({ origin, rx }) => isText(origin, rx) && !Number.isNaN(Date.parse(rx));
@@ -65,6 +66,9 @@ export class ReceiptReview {
   logged = new Map();
   waiting = new Map();
   received = new Map();
+  receiptsByEvent = new Map();
+  // Each year or registry in which a receipt shows a restore's loss.
+  repaired = new Map();
 
   constructor(kept, { log, caveats, causes, seen, names }) {
     Object.assign(this, { kept, log, caveats, causes, seen, names, events: new Map(kept.events.map((jws) => [jws.hash, jws])) });
@@ -82,8 +86,12 @@ export class ReceiptReview {
     for (const { hash, rxMs } of [...kept.receipts.map(({ payload }) => ({ hash: payload.hash, rxMs: Date.parse(payload.rx) })), ...this.arrivals]) {
       this.received.set(hash, [...(this.received.get(hash) ?? []), rxMs]);
     }
+    for (const { payload } of kept.receipts) {
+      this.receiptsByEvent.set(payload.hash, [...(this.receiptsByEvent.get(payload.hash) ?? []), payload]);
+    }
     this.reentries = new Reentries(this.events, this.received, causes);
     this.effects = new Effects((hash) => this.reentries.timesOf(hash));
+    this.order = new LostOrder((hash) => this.reentries.timesOf(hash), (hash) => this.lostPosition(hash));
     this.wanted = new Set([...this.received.keys(), ...kept.events.flatMap(({ hash, payload }) => [hash, payload.prev]), ...kept.countersignatures.map(({ payload }) => payload.hash)]);
   }
 
@@ -116,7 +124,11 @@ export class ReceiptReview {
   // Note the entry if a receipt concerns it, and return whether its publisher countersigned its arrival time.
   async observe(entry) {
     const { position, raw, rx, rxMs, refused, jws, event, kid, hash } = entry;
-    if (!refused && this.received.size) this.effects.observe(entry, this.reentries.observe(entry));
+    if (!refused && this.received.size) {
+      const originals = this.reentries.observe(entry);
+      this.effects.observe(entry, originals);
+      this.order.observe(entry, originals.length > 0);
+    }
     if (!this.wanted.has(hash)) return false;
     let isConfirmed = false;
     for (const countersignature of jws ? this.kept.countersignatures : []) {
@@ -137,6 +149,7 @@ export class ReceiptReview {
     this.reentries.match(this.logged, addedKeys);
     for (const jws of this.kept.receipts) if (await this.isSignedByDoor(jws, jws.payload.hash)) this.compareReceipt(jws, size);
     for (const arrival of this.arrivals) if (await this.isSignedByDoor(arrival.jws, arrival.hash)) this.compareArrival(arrival, size);
+    this.reportDoubtfulPairs();
     for (const { payload } of this.kept.countersignatures) {
       if (this.logged.get(payload.hash)?.isConfirmed) this.passed += 1;
       else this.add("receipt-unproven", "inconclusive", payload.hash, "Xác nhận của bên gửi không khớp với khóa ký hoặc thời điểm nhận ghi trong sổ.", "the countersignature does not match the log");
@@ -144,6 +157,32 @@ export class ReceiptReview {
     for (const hash of this.events.keys()) {
       if (this.received.has(hash) || this.logged.has(hash)) continue;
       this.add("event-not-logged", "warning", hash, "Nội dung này không có trong sổ, và không có biên nhận cho thấy máy chủ đã nhận.", "not in the log, and no receipt shows that the door received it");
+    }
+  }
+
+  agreesWithLog({ hash, position, entry_hash: entryHash, outcome, code, rx }) {
+    const logged = this.logged.get(hash);
+    if (!logged || (logged.code === null) !== (outcome === "recorded")) return false;
+    return logged.position === position && logged.entryHash === entryHash && logged.code === code && logged.rx === rx;
+  }
+
+  lostPosition(hash) {
+    const receipts = this.receiptsByEvent.get(this.reentries.original(hash)) ?? [];
+    const lost = receipts.filter((claims) => !this.agreesWithLog(claims));
+    lost.sort((a, b) => Date.parse(a.rx) - Date.parse(b.rx) || a.position - b.position);
+    return lost[0]?.position ?? null;
+  }
+
+  reportDoubtfulPairs() {
+    const found = new Map();
+    for (const { subject, cause } of this.repaired.values()) {
+      for (const pair of this.order.doubtfulPairs(subject, cause)) {
+        const summary = describePair(this.names, pair);
+        found.set(summary.en, { position: pair.first.position, subject, ...summary, summary });
+      }
+    }
+    for (const caveat of found.values()) {
+      this.caveats.add({ kind: "events-reordered", check: "V18", severity: "inconclusive", ...caveat });
     }
   }
 
@@ -155,10 +194,9 @@ export class ReceiptReview {
   }
 
   compareReceipt(jws, size) {
-    const { hash, position, entry_hash: entryHash, outcome, code, rx } = jws.payload;
+    const { hash, position, outcome, code, rx } = jws.payload;
     const logged = this.logged.get(hash);
-    const hasSameOutcome = logged && (logged.code === null) === (outcome === "recorded");
-    if (hasSameOutcome && logged.position === position && logged.entryHash === entryHash && logged.code === code && logged.rx === rx) {
+    if (this.agreesWithLog(jws.payload)) {
       this.confirmed.add(hash);
       this.passed += 1;
       return;
@@ -227,6 +265,8 @@ export class ReceiptReview {
   // Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass.
   reportLoss(kind, receipt, hash, loss, hasSameDecision, vi, en) {
     const cause = this.causes.find({ ...loss, receiptKey: receipt.header.kid });
+    const subject = (this.events.get(hash)?.payload ?? this.logged.get(hash)?.event)?.subject;
+    if (cause?.isRestore) this.repaired.set(`${subject} ${cause.en}`, { subject, cause });
     if (cause?.isRestore && hasSameDecision && this.hasSameEffect(hash, loss, cause.kept)) {
       const reentry = this.reentries.find(hash, loss);
       const where = reentry ? { vi: ` (nhập lại ở mục số ${reentry.position})`, en: ` (entered again as entry ${reentry.position})` } : { vi: "", en: "" };

@@ -54,7 +54,12 @@ export class Reentries {
 
   // Return the times on the receipts of an event, or of the original for which it stands.
   timesOf(hash) {
-    return this.received.get(this.originals.get(hash) ?? hash) ?? [];
+    return this.received.get(this.original(hash)) ?? [];
+  }
+
+  // Return the hash of the original for which an event stands, or else its own.
+  original(hash) {
+    return this.originals.get(hash) ?? hash;
   }
 
   followsRestore({ position, rxMs }, loss) {

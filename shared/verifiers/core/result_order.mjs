@@ -7,13 +7,24 @@ import { RECORDED_AFTER_CLOSING, RESULT_TYPES, VOTE_TYPES } from "./known.mjs";
 const MAX_CAUSES = 1000;
 
 // Describe an event that an office signed. Events of one chain can only be recorded in the order of their signing.
-function actOf({ hash, kid, by, rxMs, event }, mayBeReentry) {
+export function actOf({ hash, kid, by, rxMs, event }, mayBeReentry) {
   const kind = event.type.split(".")[2];
   const chain = `${kid} ${by.split("/")[0]}`;
   return { hash, kind, chain, rxMs, signedMs: Date.parse(event.time), mayBeReentry };
 }
 
-const isChained = (own, other) => own.chain === other.chain && !own.mayBeReentry && !other.mayBeReentry;
+export const isChained = (own, other) => own.chain === other.chain && !own.mayBeReentry && !other.mayBeReentry;
+
+// Return the time by which an act is known to have first arrived.
+export const latestArrival = (act, timesOf) => Math.min(act.rxMs, ...timesOf(act.hash));
+
+// Return the time before which an act cannot have arrived. Without its first receipt, only its signing shows that.
+export function earliestArrival(act, timesOf) {
+  const latest = latestArrival(act, timesOf);
+  if (latest < act.rxMs) return latest;
+  if (timesOf(act.hash).length) return Math.min(latest, act.signedMs);
+  return Math.min(latest, act.signedMs - CLOCK_TOLERANCE_MS);
+}
 
 export class ResultOrder {
   // The results by year, and by authority. Each came about at a deadline, or else once all its acts had arrived.
@@ -76,26 +87,13 @@ export class ResultOrder {
 
   firstPreceded(own, { deadlineMs, acts }) {
     if (deadlineMs !== null) return own.rxMs < deadlineMs;
-    return acts.some((act) => own.rxMs < this.earliest(act) || isChained(own, act));
+    return acts.some((act) => own.rxMs < earliestArrival(act, this.timesOf) || isChained(own, act));
   }
 
   firstFollowed(own, { deadlineMs, acts, rxMs }) {
     // The lost entries may have extended the ballot.
     if (deadlineMs !== null) return deadlineMs < own.rxMs && !RECORDED_AFTER_CLOSING.includes(own.kind);
     if (!acts.length) return rxMs < own.rxMs;
-    return acts.every((act) => this.latest(act) < own.rxMs || isChained(own, act));
-  }
-
-  // Return the time by which an act is known to have first arrived.
-  latest(act) {
-    return Math.min(act.rxMs, ...this.timesOf(act.hash));
-  }
-
-  // Return the time before which an act cannot have arrived. Without its first receipt, only its signing shows that.
-  earliest(act) {
-    const latest = this.latest(act);
-    if (latest < act.rxMs) return latest;
-    if (this.timesOf(act.hash).length) return Math.min(latest, act.signedMs);
-    return Math.min(latest, act.signedMs - CLOCK_TOLERANCE_MS);
+    return acts.every((act) => latestArrival(act, this.timesOf) < own.rxMs || isChained(own, act));
   }
 }
