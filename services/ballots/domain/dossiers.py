@@ -61,6 +61,17 @@ class Dossier:
     kinds: frozenset[str] = frozenset()
     answered: date | None = None
     added: frozenset[str] = frozenset()
+    completed_on: date | None = field(default=None, compare=False)
+    """The day of the completion. No decision depends on it, only the deadline of the appraisal's task."""
+
+    @property
+    def complete_since(self) -> date | None:
+        """The day since which the authority has had all documents."""
+        if self.returned_on:
+            return None
+        if self.answered:
+            return self.completed_on
+        return self.received_on
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -259,10 +270,14 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
         case b.DossierCompleted(unit=unit, documents=documents):
             dossier = decisions.dossiers[unit]
             added = frozenset(document.kind for document in documents) - dossier.kinds
+            completed_on: date | None = event.day
+            if event.correction is not None and event.stated is None:
+                completed_on = dossier.completed_on
             dossier = replace(
                 dossier,
                 returned_on=None,
                 answered=dossier.returned_on,
+                completed_on=completed_on,
                 kinds=dossier.kinds | added,
                 added=added,
             )
@@ -385,7 +400,7 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
             input_fields,
             working_day_deadline(context, "return_within", dossier.received_on),
         )
-        until = working_day_deadline(context, "appraise_within", dossier.received_on)
+        until = working_day_deadline(context, "appraise_within", dossier.complete_since)
         is_required = is_awaited and dossier.result is None
         for result, reason in (("qualified", None), ("qualified", TEXT), ("not-qualified", TEXT)):
             appraised = b.DossierAppraised.model_validate(

@@ -15,6 +15,7 @@ from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.year.board import last_valid_day
 from thidua.clock import local_day, parse_instant
+from thidua.deciding._award_progress import OwedStep
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -23,7 +24,7 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.rulebook import WorkingDays
-    from thidua.deciding._award_progress import DossierFacts, WorkingCalendar
+    from thidua.deciding._award_progress import DossierFacts, WorkingCalendar, YearProgress
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,10 +86,8 @@ def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -
         if award.notified_on:
             notice_dates[award.unit] = award.notified_on
     voted_on: dict[str, str] = {}
-    # No decision is due on a proposal that was rejected or refused.
-    awardable = {unit for (unit, _), one in progress.awards.items() if one.is_awaited}
     for council_vote in awards.council:
-        for unit in awardable.union(decisions).intersection(council_vote["votes"]):
+        for unit in council_vote["votes"]:
             voted_on[unit] = min(voted_on.get(unit, "9999"), council_vote["held_on"])
     deadline = rules.deadlines.dossier if rules else None
     counts = deadline.counts if deadline else "received"
@@ -96,13 +95,19 @@ def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -
     for row in read.rows(dossiers, cycle=cycle):
         calculator = _DeadlineCalculator(today, progress.facts.calendar)
         if rules is not None:
-            facts = progress.facts.dossiers[row["unit"]]
+            unit = row["unit"]
+            days = rules.working_days
             appraised = _local_date(row["appraised"])
-            calculator.add_appraisal_deadlines(facts, appraised, rules.working_days)
-            decided, notified = decisions.get(row["unit"]), notice_dates.get(row["unit"])
-            calculator.add_decision_deadlines(
-                voted_on.get(row["unit"]), decided, notified, rules.working_days
+            calculator.add_appraisal_steps(progress.facts.dossiers[unit], appraised, days)
+            decided = decisions.get(unit)
+            calculator.add_done(
+                "decide", "authority", voted_on.get(unit), days.decide_within, decided
             )
+            calculator.add_owed_steps(progress, unit)
+            if decided:
+                calculator.add_deadline(
+                    "notify", "authority", decided, days.notify_within, notice_dates.get(unit)
+                )
         results.append(_build_dossier(row, last_valid_day(deadline), counts, calculator.limits))
     return results
 
@@ -139,10 +144,10 @@ class _DeadlineCalculator:
         self.calendar = calendar
         self.limits: list[DossierDeadline] = []
 
-    def add_appraisal_deadlines(
+    def add_appraisal_steps(
         self, dossier: DossierFacts, appraised: str | None, days: WorkingDays
     ) -> None:
-        """Add the deadlines from the receipt of the dossier to its appraisal."""
+        """Add the steps that were done, from the receipt of the dossier to its appraisal."""
         if dossier.received_on is None:
             return
         received = dossier.received_on.isoformat()
@@ -150,19 +155,31 @@ class _DeadlineCalculator:
         if dossier.returned_on:
             returned = dossier.returned_on.isoformat()
             complete = dossier.completed_on.isoformat() if dossier.completed_on else None
-            self.add_deadline("return", "authority", received, days.return_within, returned)
-            self.add_deadline("complete", "unit", returned, days.complete_within, complete)
-        if complete:
-            self.add_deadline("appraise", "authority", complete, days.appraise_within, appraised)
+            self.add_done("return", "authority", received, days.return_within, returned)
+            self.add_done("complete", "unit", returned, days.complete_within, complete)
+        self.add_done("appraise", "authority", complete, days.appraise_within, appraised)
 
-    def add_decision_deadlines(
-        self, council: str | None, decided: str | None, notified: str | None, days: WorkingDays
+    def add_owed_steps(self, progress: YearProgress, unit: str) -> None:
+        """Add the steps that the unit's awards wait for, and a completion whose last day was missed."""
+        steps = [progress.dossiers.get(unit)]
+        steps += [one.owed for (holder, _), one in progress.awards.items() if holder == unit]
+        if missed := progress.lapsed.get(unit):
+            steps.append(OwedStep("complete", "unit", missed))
+        for owed in dict.fromkeys(steps):
+            if owed and owed.until:
+                late = owed.is_overdue(self.today)
+                self.limits.append(
+                    DossierDeadline(
+                        owed.step, owed.by, owed.until.isoformat(), None, late, owed.calendar
+                    )
+                )
+
+    def add_done(
+        self, step: str, by: str, since: str | None, within: int, done: str | None
     ) -> None:
-        """Add the deadlines from the council's vote to the notification of the unit."""
-        if council:
-            self.add_deadline("decide", "authority", council, days.decide_within, decided)
-        if decided:
-            self.add_deadline("notify", "authority", decided, days.notify_within, notified)
+        """Add the deadline of a step if the step was done."""
+        if since and done:
+            self.add_deadline(step, by, since, within, done)
 
     def add_deadline(self, step: str, by: str, since: str, within: int, done: str | None) -> None:
         """

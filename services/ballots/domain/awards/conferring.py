@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
+from operator import itemgetter
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.awards.council import (
@@ -419,8 +420,8 @@ def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Of
             unit=unit, award=code, decision=TEXT, decided_on=today, reward=money
         )
         until = working_day_deadline(context, "decide_within", voted_on)
-        refused = (unit, code) in decisions.refused
-        yield Offer(decided, subject, DECISION_FIELDS, until, is_required=not refused)
+        is_settled = (unit, code) in decisions.refused or (unit, code) in decisions.ended
+        yield Offer(decided, subject, DECISION_FIELDS, until, is_required=not is_settled)
     for unit, code in sorted(cycle.proposed_unit_titles):
         if (money := rewards.get(code)) is None or context.version < b.AwardDecidedV2.SINCE:
             continue
@@ -467,9 +468,12 @@ def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
         waiting = decisions.decided - decisions.notified
         units = tuple(sorted(waiting or decisions.decided))
         notified = b.ResultNotified(units=units, notified_on=context.day)
-        until = working_day_deadline(
-            context, "notify_within", max(decisions.awards.values(), default=None)
-        )
+        latest = {
+            unit: day for (unit, _), day in sorted(decisions.awards.items(), key=itemgetter(1))
+        }
+        # One notice covers several units, so it is due when the first of them must be told.
+        since = min((latest[unit] for unit in waiting & latest.keys()), default=None)
+        until = working_day_deadline(context, "notify_within", since)
         input_fields = frozenset({"units", "notified_on"})
         yield Offer(
             notified,
