@@ -20,11 +20,15 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
+from services.reporting.projections.log.corrections import replacements_at_positions
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.scoring.ranking import find_ranking
 from thidua.contracts import classes as c
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
@@ -111,13 +115,14 @@ class Classes:
 
 
 def read_performance_classes(
-    read: ReadSnapshot, cycle: str, version: int | None = None
+    read: ReadSnapshot, cycle: str, version: int | None = None, before: float = inf
 ) -> Classes | None:
     """
     Return the rating categories of a year and the units in each, or ``None`` if the cluster uses no categories.
 
     A unit's category follows from its points in the ranking, unless an explicit decision overrides it. The
     argument *version* selects the version of the ranking, with the categories of its time (default: the latest).
+    Only the decisions *before* that log position count.
     """
     ranked, row = find_ranking(read, cycle, version), read.first(class_lists, cycle=cycle)
     # A ranking that is closed again unchanged keeps its version, and takes the corrected classes.
@@ -137,15 +142,34 @@ def read_performance_classes(
                 by_unit[line.unit] = UnitInClass(
                     line.unit, reached, "points", None, ranked.position
                 )
-    for decision in read.rows(unit_classes, cycle=cycle):
-        if decision["position"] > row.get("reopened_at", inf):
-            continue
-        by_unit[decision["unit"]] = UnitInClass(
-            decision["unit"],
-            decision["unit_class"],
-            "decision",
-            decision["reason"],
-            decision["position"],
-        )
+    before = min(before, row.get("reopened_at", inf))
+    for decision in _decisions_before(read, cycle, before):
+        if decision.unit_class in order:
+            by_unit[decision.unit] = decision
     units = sorted(by_unit.values(), key=lambda unit: order.index(unit.unit_class))
     return Classes(row["classes"], row["decided_by"], row["basis"], units, row["position"])
+
+
+def _decisions_before(read: ReadSnapshot, cycle: str, before: float) -> Iterator[UnitInClass]:
+    """Yield the decisions on classes before a log position, a unit's last one last."""
+    for row in read.rows(unit_classes, cycle=cycle):
+        unit = row["unit"]
+        if row["position"] < before:
+            yield UnitInClass(unit, row["unit_class"], "decision", row["reason"], row["position"])
+            continue
+        # The table has only a unit's latest decision.
+        entries = read.values(
+            timeline,
+            "position",
+            "facts",
+            subject=cycle,
+            unit=unit,
+            type=c.UnitClassed.TYPE,
+            outcome="recorded",
+        )
+        earlier = {position: facts for position, facts in entries if position < before}
+        replacements = replacements_at_positions(read, set(earlier))
+        undone = {one.original for one in replacements if one.position < before}
+        for position in sorted(earlier.keys() - undone):
+            facts = earlier[position]
+            yield UnitInClass(unit, facts["unit_class"], "decision", facts["reason"], position)

@@ -288,7 +288,7 @@ def ranking_table(
 
     The table includes the performance grades that were assigned before the log position *before*.
     """
-    classes = read_performance_classes(data.read, data.cycle, ranked.version)
+    classes = read_performance_classes(data.read, data.cycle, ranked.version, before)
     classed = (
         {c.unit: c.unit_class for c in classes.units if c.position < before} if classes else {}
     )
