@@ -35,6 +35,14 @@ RECIPIENT: Final = "{recipient}"
 """The placeholder in a link for the code of the recipient."""
 DESK: Final = f"/ban-lam-viec/{RECIPIENT}"
 _TYPE_BY_SHORT_NAME: Final = {wire_type.split(".")[2]: wire_type for wire_type in CONTRACTS}
+_UNDOING_RESULTS: Final = {
+    u.ScoringClosed.word(): "xep-hang",
+    b.BallotOpened.word(): "bo-phieu",
+    b.VoteRecorded.word(): "bo-phieu",
+    b.TieDecided.word(): "bo-phieu",
+    b.TitleAgreed.word(): "khen-thuong",
+}
+"""The events whose withdrawal undoes a mailed result that was derived from them, with the result's page."""
 NEWS_PERIOD: Final = timedelta(days=30)
 """A paper that is entered later than this after its stated date is history, not news."""
 
@@ -191,6 +199,10 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
             )
         case b.OutcomeDecided() | b.ChairElected() | b.DeputyElected():
             yield Notice("result", (MEMBERS,), f"{year}/bo-phieu/{data.ballot}")
+        case Withdrawal() if data.event in _UNDOING_RESULTS:
+            yield Notice("result", (MEMBERS,), f"{year}/{_UNDOING_RESULTS[data.event]}")
+        case b.RecognitionRefused():
+            yield Notice("result", (data.unit, MEMBERS), year)
         case u.DeadlineExtended():
             yield Notice("result", (MEMBERS,), f"{DESK}/dieu-hanh/{cycle}")
         case b.ResultNotified():
@@ -201,7 +213,7 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
             u.CrossCheckRecordedV3() | u.PointsAdjusted() | u.ProtestResolvedV2() | u.ScoreCorrectedV4()
             | s.ScoresAgreed() | s.ScoreReviewedV2() | s.PointsDeducted() | UnitClassed() | r.DisputeAnswered()
             | u.ExceptionGranted() | u.UnitSuspended() | u.SuspensionLifted()
-            | b.OfficerRecognised() | b.RecognitionRefused()
+            | b.OfficerRecognised()
         ):  # fmt: skip
             yield Notice("result", (data.unit,), f"{year}/don-vi/{data.unit}")
         case (

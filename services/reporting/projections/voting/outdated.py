@@ -100,6 +100,11 @@ def list_ballot_annulments(read: ReadSnapshot, cycle: str) -> list[Row]:
     return read.rows(annulments, cycle=cycle, kind=b.BallotOpened.word())
 
 
+def find_annulment(read: ReadSnapshot, cycle: str, position: int) -> Row | None:
+    """Return the result that the log entry at *position* annulled, if any."""
+    return read.first(annulments, cycle=cycle, position=position)
+
+
 def has_annulled_result_since(read: ReadSnapshot, cycle: str, position: int) -> bool:
     """Return whether a result was decided after the log entry at *position*, and then annulled."""
     decisions = read.values(annulments, "decided_at", cycle=cycle)
