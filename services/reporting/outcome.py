@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.award_queries import Award, read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.log.timeline import count_entries_by_outcome
 from services.reporting.projections.officers.officers import read_officers
@@ -79,10 +79,7 @@ def read_cycle_outcome(
                 }
                 for ballot in list_ballots(read, cycle)
             ],
-            "awards": [
-                {"unit": award.unit, "award": award.award, "state": award.state}
-                for award in awards.rows
-            ],
+            "awards": [_describe_award(award) for award in awards.rows],
             **({"outdated": outdated} if outdated else {}),
             "reward_total": awards.reward_total,
             "entries": read.position,
@@ -90,3 +87,11 @@ def read_cycle_outcome(
             "refused": entry_counts["refused"] + entry_counts["said"],
             "position": read.position,
         }
+
+
+def _describe_award(award: Award) -> dict[str, str]:
+    """Return an award's state, and its ``progress`` if that says more, such as ``rejected``."""
+    described = {"unit": award.unit, "award": award.award, "state": award.state}
+    if award.progress.state != award.state:
+        described["progress"] = award.progress.state
+    return described

@@ -224,6 +224,8 @@ class CycleRecords:
 
     def accepts(self, step: str) -> bool:
         """Return whether a unit's step can still be sent. Those on which points depend end with the scoring."""
+        if self.is_closed:
+            return False
         return step not in _SCORED_STEPS or "scoring-closed" not in self.milestones
 
     def month_start(self, months: int) -> date:
@@ -367,8 +369,7 @@ def _build_unit_step_cell(
     if step == "dossier":
         return _with_dossier_progress(records, unit, cell)
     if row is not None and row.get("empty"):
-        is_scoring_open = not records.is_closed and records.accepts(step)
-        is_replaceable = is_scoring_open and unit not in records.former
+        is_replaceable = records.accepts(step) and unit not in records.former
         return replace(cell, empty=True, due=is_replaceable)
     if row is not None:
         return cell

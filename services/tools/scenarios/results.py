@@ -55,7 +55,7 @@ def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language
     for row in outcome.get("classes", ()):
         groups.setdefault(f"{t('Xếp loại', 'Class')} {row['class']}", []).append(row["unit"])
     for award in outcome["awards"]:
-        word = WORDS["award state"].get(award["state"])
+        word = WORDS["award state"].get(award.get("progress", award["state"]))
         state = t(word.vi, word.en) if word else award["state"]
         groups.setdefault(f"{named(award['award'])} ({state.lower()})", []).append(award["unit"])
     lines += [f"{label}: {named(*units)}" for label, units in groups.items()]

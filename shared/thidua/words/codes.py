@@ -202,7 +202,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "none": ("Không có ý kiến", "No opinion"),
     },
     "vote kind": {
-        "cast": ("tại hội nghị", "cast"),
+        "cast": ("đơn vị biểu quyết", "cast"),
         "corrected": ("đã thay đổi", "corrected"),
         "hands": ("giơ tay, thư ký ghi", "by hand, recorded by the secretary"),
         "written": ("bằng văn bản", "in writing"),

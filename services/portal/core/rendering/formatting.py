@@ -222,6 +222,12 @@ class Formatter:
             return self.content_task_name(self.label("step", step.step))
         return self.label("step", step.step)
 
+    def all_owing(self, step: PendingStep) -> str:
+        """Return the words for a step that the board lists for every unit."""
+        if step.step == "dossier":
+            return self.t("các đơn vị được đề nghị khen thưởng", "the units proposed for an award")
+        return self.t("tất cả các đơn vị", "all units")
+
     def award_obstacle(self, award: Award) -> str:
         """Return why an undecided proposal cannot be awarded, or nothing."""
         if obstacle := award.progress.obstacle:

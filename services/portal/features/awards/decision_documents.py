@@ -67,8 +67,7 @@ def _is_draft_of(data: DocumentData, title: str) -> bool:
 def _awards_by_decision(data: DocumentData) -> dict[str, list[Award]]:
     """Group the awards by title and decision, so that a draft decision does not repeat the awards and rewards of an earlier one."""
     titles: dict[str, dict[str | None, list[Award]]] = {}
-    awards_of_year = read_awards(data.read, data.cycle)
-    listed = [*awards_of_year.rows, *awards_of_year.approved]
+    listed = read_awards(data.read, data.cycle).with_approved
     for award in sorted(listed, key=lambda award: award.decision_position or sys.maxsize):
         if award.progress.is_awaited or award.state in {"decided", "revoked", "downgraded"}:
             titles.setdefault(award.award, {}).setdefault(award.decision, []).append(award)

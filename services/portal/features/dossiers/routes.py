@@ -77,8 +77,9 @@ def missing_documents_by_unit(
     appraised yet, they are the absent items of the authority's checklist.
     """
     missing = {}
+    lapsed = read_award_progress(read, cycle).lapsed
     for dossier in dossiers:
-        if dossier.state == "returned":
+        if dossier.state == "returned" or dossier.unit in lapsed:
             missing[dossier.unit] = list(dossier.missing)
         elif not dossier.appraised and (absent := missing_documents(read, cycle, dossier.unit)):
             missing[dossier.unit] = list(absent)

@@ -139,7 +139,7 @@ def _read_cycle_results(read: ReadSnapshot, cycle: Cycle, board: Board) -> Cycle
     return CycleResults(
         cycle,
         find_ranking(read, cycle.cycle),
-        read_awards(read, cycle.cycle).rows,
+        read_awards(read, cycle.cycle).with_approved,
         bool(outdated_results(read, cycle.cycle)),
         board,
         [pledge for pledge in pledges if pledge is not None and pledge.opened],

@@ -176,7 +176,11 @@ def _unit_results_by_year(
         place = (
             next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
         )
-        awards = [award for award in read_awards(read, cycle.cycle).rows if award.unit == unit.unit]
+        awards = [
+            award
+            for award in read_awards(read, cycle.cycle).with_approved
+            if award.unit == unit.unit
+        ]
         if not (place or awards or unit.unit in list_members_at_any_time(read, cycle.cycle)):
             continue
         kind = cluster_year_kind(read, cycle.authority, cycle.cluster, cycle.year)

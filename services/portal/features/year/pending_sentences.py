@@ -20,7 +20,7 @@ def outstanding_steps(s: Formatter, board: Board) -> Fragment:
         if not step.units:
             who = s.label("office", "chair")
         elif len(step.units) == len(board.rows) > 1:
-            who = s.t("tất cả các đơn vị", "all units")
+            who = s.all_owing(step)
         name = s.inline_label("step", step.step)
         if step.empty:
             name = s.content_task_name(name)

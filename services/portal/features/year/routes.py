@@ -98,7 +98,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                     read, of_units, unused, closed=bool(year and year.closed)
                 ),
                 "ballots": list_ballots(read, cycle),
-                "awards": read_awards(read, cycle).rows,
+                "awards": read_awards(read, cycle).with_approved,
                 "officers": read_officers(read, cycle),
                 "led": acting_officers(read, cycle),
                 "launch": find_campaign_launch(read, cycle),
@@ -144,7 +144,9 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "row": next(
                     (r for r in read_progress_board(read, cycle).rows if r.unit == code), None
                 ),
-                "awards": [item for item in read_awards(read, cycle).rows if item.unit == code],
+                "awards": [
+                    item for item in read_awards(read, cycle).with_approved if item.unit == code
+                ],
                 "commendations": [
                     item for item in list_commendations(read, cycle) if item.unit == code
                 ],

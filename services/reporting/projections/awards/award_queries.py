@@ -81,6 +81,11 @@ class Awards:
     state_titles: list[dict[str, Any]]
     approved: list[Award]
 
+    @property
+    def with_approved(self) -> list[Award]:
+        """The proposals and awards, followed by those that only the council put forward."""
+        return [*self.rows, *self.approved]
+
 
 class Reward(NamedTuple):
     """The money, in đồng, that a decision in force gives a unit with a title."""

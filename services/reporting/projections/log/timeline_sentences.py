@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import wire_names
-from thidua.contracts.ballots import BallotOpened
+from thidua.contracts.ballots import BallotOpened, ResultRechecked
 from thidua.contracts.units import CycleClosed, ScoringClosed, UnitRenamedV2
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_moment, display_number
@@ -98,8 +98,7 @@ def describe_recorded_entry(
     }
     for name, kinds in row.get("year_kinds", {}).items():
         formatted[name] = joint_name(kinds, facts[name], english=language == "en")
-    if ballot_name := ballots.get(formatted.get("ballot", "")):
-        formatted["ballot"] = f"“{ballot_name}”"
+    formatted |= _name_ballot(row, titles, ballots)
     if formatted.get("target") in pass_fail:
         figure = str(facts.get("value")).removesuffix(".0")
         if verdict := WORDS["pass-fail"].get(figure):
@@ -129,6 +128,17 @@ def describe_recorded_entry(
         return f"{sentence} ({how}, stated date {stated})"
     how = f"{signer} nhập thay" if record.unit else "ghi lại từ văn bản giấy"
     return f"{sentence} ({how}, khai ngày {stated})"
+
+
+def _name_ballot(row: Row, titles: Mapping[str, str], ballots: Mapping[str, str]) -> dict[str, str]:
+    """Return the display name of the ballot or the rechecked result that an entry is about, under its field's name."""
+    facts = row["facts"] or {}
+    if row["type"] == ResultRechecked.TYPE:
+        code = facts["name"]
+        return {"name": titles.get(code) or ballots.get(code, code)}
+    if name := ballots.get(facts.get("ballot", "")):
+        return {"ballot": f"“{name}”"}
+    return {}
 
 
 def describe_refused_entry(row: Row, names: UnitNameLookup, terms: Terms, language: str) -> str:

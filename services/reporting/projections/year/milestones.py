@@ -72,7 +72,11 @@ def _days_of_acts(read: ReadSnapshot, cycle: str, milestone: str) -> list[date]:
     table, column, wanted = _OWN_DATES[milestone]
     # The year's page has already read most of these tables by cycle, and the snapshot keeps those rows.
     rows = (row for row in read.rows(table, cycle=cycle) if wanted.items() <= row.items())
-    return [date.fromisoformat(row[column]) for row in rows if row[column]]
+    return [date.fromisoformat(row[column]) for row in rows if row[column] and not _is_refusal(row)]
+
+
+def _is_refusal(row: Row) -> bool:
+    return bool(row.get("state") == "refused")
 
 
 def _time_on(day: date, entered: str) -> str:
