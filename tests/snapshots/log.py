@@ -97,6 +97,16 @@ class Log:
         self.site = FastAPI(docs_url=None, redoc_url=None)
         add_site(self.site, self.engine, SealedLog(folder / "archive"), sandbox=True)
 
+    @property
+    def folds(self):
+        """The state of each judge, by service."""
+        return {name: decider.state.fold for name, decider in self._door._deciders.items()}
+
+    @property
+    def raw(self):
+        """Every entry, sealed or not."""
+        return self._door.raw
+
     def publish(self, time, cycle, heading, fields, *, label=None, expect=None, **attributes):
         """Sign and judge an event, and fail unless it is recorded, or refused with the code *expect*."""
         data, jws = self._sign(time, cycle, heading, fields, attributes)
@@ -214,7 +224,7 @@ class Log:
                     )
 
     def _would_record(self, event):
-        fold = self._door._deciders[service_of(event.type)].state.fold
+        fold = self.folds[service_of(event.type)]
         return isinstance(fold.judge.judge(event, fold.view(), event.rx), Recorded)
 
     def _publisher(self, signer):

@@ -9,7 +9,7 @@ _SINCE = date(2015, 1, 5)
 _HALF = {"num": 1, "den": 2}
 
 
-def found_cluster(year):
+def found_cluster(year, **organisation):
     """Register the units, of which all but one are members, and draw the officers."""
     record = year.record
     members = year.rng.sample(sorted(NAMES), len(NAMES) - 1)
@@ -17,7 +17,7 @@ def found_cluster(year):
     record.deputies = members[1:2]
     if year.meets("several deputies"):
         record.deputies = members[1 : year.rng.randint(3, 4)]
-    organisation = {"deputies": len(record.deputies)}
+    organisation |= {"deputies": len(record.deputies)}
     if record.first_day.month != 1:
         organisation |= {"first_month": record.first_day.month, "year_vi": "học"}
     cluster = {"cluster": "K1", "basis": "QĐ 1"}

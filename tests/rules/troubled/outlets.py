@@ -3,6 +3,7 @@
 import asyncio
 import io
 import json
+import re
 from contextlib import ExitStack, nullcontext
 from datetime import timedelta
 
@@ -66,6 +67,11 @@ class Outlets(ExitStack):
     def paper(self, name):
         return self.page(f"$year/van-ban/{name}")
 
+    def papers(self):
+        """Return the names of the papers that the year's list offers."""
+        page = self.get("$year/van-ban").text
+        return sorted(set(re.findall(rf'{CYCLE}/van-ban/([\w-]+/[\w-]+)"', page)))
+
     def word_file(self, name, day):
         """Return the text of a paper's Word file, with *day* typed as its date."""
         self._log.catch_up()
@@ -112,6 +118,10 @@ class Outlets(ExitStack):
 
     def mails(self, phrase):
         """Run the mail service, and return the bodies of the new mails that have *phrase*, by recipient."""
+        return {recipient: body for recipient, body in self.new_mails() if phrase in body}
+
+    def new_mails(self):
+        """Run the mail service, and return the recipient and the body of each new mail."""
         now = self._clock()
         self._log.catch_up()
         self._intake.catch_up()
@@ -120,9 +130,7 @@ class Outlets(ExitStack):
         sent = []
         while outbox.deliver(lambda: nullcontext(sent.append), now):
             pass
-        return {
-            mail.to.partition("@")[0].upper(): mail.body for mail in sent if phrase in mail.body
-        }
+        return [(mail.to.partition("@")[0].upper(), mail.body) for mail in sent]
 
     def audit_report(self):
         self._log.catch_up()

@@ -1,20 +1,24 @@
-"""The order of a troubled year's stages, and the points at which its readers are compared with its record."""
+"""The two years of a seed: one that follows written stages, and one that follows the judges' offers."""
 
 from copy import deepcopy
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
+from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from tests.rules.troubled import api, forms, founding, pages, papers, stages
 from tests.rules.troubled.changes import change_registry, draw_changes
+from tests.rules.troubled.offered.inspection import play_and_inspect
+from tests.rules.troubled.offered.walk import OfferedYear
 from tests.rules.troubled.record import NAMES
 from tests.rules.troubled.year import StoryRefusedError, Year
+from thidua.contracts import CONTRACTS
 
 _SITE_CHECKS = (*pages.CHECKS, *api.CHECKS, forms.site_form)
 
 
 class Played(NamedTuple):
-    troubles: set
+    reached: set
     comparisons: list
 
     @property
@@ -22,17 +26,35 @@ class Played(NamedTuple):
         return [one for one in self.comparisons if one.shown != one.expected]
 
 
-def play(seed):
+def play_staged(seed):
+    return _play(Year, seed, lambda year: _play_stages(year, seed))
+
+
+def play_offered(seed):
+    return _play(OfferedYear, seed, play_and_inspect)
+
+
+def describe_unreached(reached):
+    """Return a text that names the event types and the kinds of paper that are not among those *reached*."""
+    words = {contract.data.word() for contract in CONTRACTS.values()}
+    lists = {"Event types": words, "Kinds of paper": set(DOCUMENT_KINDS)}
+    return "\n".join(
+        f"{heading} never reached ({len(names - reached)} of {len(names)}): {' '.join(sorted(names - reached))}"
+        for heading, names in lists.items()
+    )
+
+
+def _play(kind, seed, run):
     """Play the year of a seed to its end, whatever its readers show."""
     with TemporaryDirectory() as folder:
-        year = Year(seed, Path(folder))
+        year = kind(seed, Path(folder))
         try:
-            _play_stages(year, seed)
+            run(year)
         except StoryRefusedError as error:
             year.compare("refused", "story", str(error), "recorded")
         finally:
             year.outlets.close()
-    return Played(year.happened, year.comparisons)
+    return Played(year.reached, year.comparisons)
 
 
 def _play_stages(year, seed):

@@ -23,6 +23,20 @@ class Fact(StrEnum):
     ACT = "date of an act"
 
 
+class OfferedFact(StrEnum):
+    TASK = "a required offer is a task"
+    BOARD = "a required offer is on the board"
+    DIGEST = "a due offer is in the digest"
+    OWED = "what is owed is offered"
+    AWAITED = "what is awaited can be decided"
+    DRAFT = "the awards of a draft"
+    TOTAL = "total"
+    CLASS = "class"
+    VOTES = "count of votes"
+    AMOUNT = "amount"
+    WORDS = "amount in words"
+
+
 class UnreadableError(Exception):
     """An outlet gave an error, or lacks the part that a check reads."""
 
@@ -68,6 +82,21 @@ def column(text, heading, key="Đơn vị"):
         if key in headings and places:
             return {row[headings.index(key)]: row[places[0]] for row in takewhile(bool, rows)}
     raise UnreadableError(f"no table with {key} and {heading}")
+
+
+def tables(text, heading):
+    """Yield each table that has the column *heading*, as a list of rows with their cells by heading."""
+    rows = (_cells(line) for line in text.splitlines())
+    for headings in rows:
+        if heading in headings:
+            yield [dict(zip(headings, row, strict=False)) for row in takewhile(bool, rows)]
+
+
+def mail_items(body):
+    """Yield each item of a mail with the link that follows it."""
+    for items, link in re.findall(r"((?:^- .*\n)+)(?:.*\n)??(http.*)", body, re.MULTILINE):
+        for item in items.splitlines():
+            yield item, link
 
 
 def by_unit(record, cells, read=str):

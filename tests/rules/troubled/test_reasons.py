@@ -5,22 +5,11 @@ In 2024 the economic zone's board reports late, and a tied vote is repeated. In 
 and a score is corrected after scoring was closed.
 """
 
-from contextlib import closing
-from types import SimpleNamespace
-
 import pytest
 
-from services.archive.event_source import EventSource
-from services.archive.store import SealedLog
-from tests.notifications.service import Service
-from tests.portal.support.open_desk import OpenDesk
-from tests.rules.troubled.written_years import read_year, site_on, text
+from tests.rules.troubled.written_years import mails_between, site_on, text
 
 YEARS = "/nam/UBND-AS/KTKT"
-
-
-def from_time(time):
-    return lambda line: line.time.isoformat() >= time
 
 
 @pytest.fixture(scope="module")
@@ -32,13 +21,7 @@ def site(tmp_path_factory):
 def conference_mails(tmp_path_factory):
     """The mails about the conference of 2024, by recipient."""
     folder = tmp_path_factory.mktemp("conference")
-    site = OpenDesk(folder, from_time("2024-12-10"), read_year("an_son"))
-    sealed = SealedLog(folder / "archive")
-    log = SimpleNamespace(source=EventSource(sealed, site.engine), archive=sealed)
-    with closing(Service(log, folder / "mail")) as service:
-        service.subscribe("UBND-AS", "SXD")
-        site.play_on(from_time("2024-12-11"))
-        return service.mails()
+    return mails_between("an_son", folder, "2024-12-10", "2024-12-11", "UBND-AS", "SXD")
 
 
 async def reasons(site, route, unit):

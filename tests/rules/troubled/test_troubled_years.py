@@ -4,14 +4,14 @@ from functools import cache
 
 import pytest
 
-from tests.rules.troubled.playing import play
+from tests.rules.troubled.playing import play_staged
 from tests.rules.troubled.statements import Fact
 from tests.rules.troubled.year import TROUBLES
 from tests.support.seeds import seeds
 
 pytestmark = pytest.mark.slow
 YEARS = 3
-played = cache(play)
+played = cache(play_staged)
 
 
 @pytest.mark.search
@@ -23,7 +23,7 @@ def test_readers_agree_with_the_judges(seed):
 
 
 def test_the_fixed_years_have_every_trouble():
-    assert {trouble for seed in range(YEARS) for trouble in played(seed).troubles} == set(TROUBLES)
+    assert {trouble for seed in range(YEARS) for trouble in played(seed).reached} == set(TROUBLES)
 
 
 @pytest.mark.parametrize("when", ["on", "as of"])

@@ -1,8 +1,13 @@
 """Sites on the troubled years that are written out as scenarios beside this module."""
 
+from contextlib import closing
 from pathlib import Path
+from types import SimpleNamespace
 
+from services.archive.event_source import EventSource
+from services.archive.store import SealedLog
 from services.tools.scenarios.format import read_scenario
+from tests.notifications.service import Service
 from tests.portal.support.open_desk import OpenDesk
 from tests.snapshots.texts import page_text
 
@@ -17,6 +22,21 @@ def site_on(name, tmp_path_factory):
     return OpenDesk(
         tmp_path_factory.mktemp(name), lambda line: line is scenario.lines[-1], scenario
     )
+
+
+def from_time(time):
+    return lambda line: line.time.isoformat() >= time
+
+
+def mails_between(name, folder, start, end, *recipients):
+    """Return the mails about the events between two times of a scenario, by recipient."""
+    site = OpenDesk(folder, from_time(start), read_year(name))
+    sealed = SealedLog(folder / "archive")
+    log = SimpleNamespace(source=EventSource(sealed, site.engine), archive=sealed)
+    with closing(Service(log, folder / "mail")) as service:
+        service.subscribe(*recipients)
+        site.play_on(from_time(end))
+        return service.mails()
 
 
 async def text(site, address):

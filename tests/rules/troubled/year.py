@@ -13,6 +13,7 @@ from tests.rules.troubled.statements import UnreadableError
 from tests.snapshots.log import Log
 from thidua.clock import LOCAL
 
+_STEP = timedelta(seconds=10)
 TROUBLES = (
     "school year",
     "several deputies",
@@ -52,12 +53,12 @@ class Comparison(NamedTuple):
 
 
 class Year:
-    """The year of one seed. ``happened`` has the troubles that have been played."""
+    """The year of one seed. ``reached`` has the troubles, event types and kinds of paper that have been played."""
 
     def __init__(self, seed, folder):
         self.rng = Random(seed)
         self._troubles = {trouble for trouble in TROUBLES if self.rng.random() < 0.85}
-        self.happened = set()
+        self.reached = set()
         self.comparisons = []
         first_day = date(YEAR, 1, 1)
         if self.meets("school year"):
@@ -75,7 +76,7 @@ class Year:
     def meets(self, trouble):
         """Return whether the year has this trouble, which the caller must then play."""
         if trouble in self._troubles:
-            self.happened.add(trouble)
+            self.reached.add(trouble)
         return trouble in self._troubles
 
     def go_to(self, number):
@@ -89,7 +90,7 @@ class Year:
 
     def send(self, signer, word, fields, cycle=CYCLE, **attributes):
         """Return the judge's answer: ``recorded``, or the code of the refusal."""
-        self.now += timedelta(minutes=1)
+        self.now += _STEP
         # The log takes numbers and dates as text, as a YAML file gives them.
         fields = json.loads(json.dumps(fields, default=str), parse_int=str)
         refusal = self.log.send(self.now, cycle, f"{signer} {word}", fields, **attributes)
@@ -103,7 +104,7 @@ class Year:
 
     def advance_clock(self):
         """Make today the site's day, which in a sandbox is that of the last entry."""
-        self.enter("SYT", "clock-advanced", to=(self.now + timedelta(minutes=1)).isoformat())
+        self.enter("SYT", "clock-advanced", to=(self.now + _STEP).isoformat())
 
     def check(self, *checks):
         for check in checks:

@@ -1,0 +1,35 @@
+"""In years that follow the judges' offers, the readers agree with the judges about what is open and what was recorded."""
+
+from functools import cache
+
+import pytest
+
+from tests.rules.troubled.offered.inspection import SETBACKS
+from tests.rules.troubled.playing import describe_unreached, play_offered
+from tests.rules.troubled.statements import OfferedFact
+from tests.support.seeds import seeds
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+YEARS = 3
+played = cache(play_offered)
+
+
+@pytest.mark.search
+@pytest.mark.parametrize("seed", seeds(YEARS))
+def test_readers_agree_with_the_offers(seed):
+    mismatches = played(seed).mismatches
+
+    assert not mismatches, "\n".join(map(str, mismatches))
+
+
+def test_the_fixed_years_have_every_setback():
+    reached = {name for seed in range(YEARS) for name in played(seed).reached}
+    print(describe_unreached(reached))
+
+    assert reached >= set(SETBACKS)
+
+
+def test_the_fixed_years_check_every_fact():
+    facts = {one.fact for seed in range(YEARS) for one in played(seed).comparisons}
+
+    assert facts >= set(OfferedFact)
