@@ -93,7 +93,7 @@ class BuildResult:
     """
 
     changed: bool
-    position: int = 0
+    built_to: int = 0
     per_second: int = 0
     live: bool = False
 
@@ -232,7 +232,7 @@ def _upgrade_report(result: dict[str, Any]) -> Iterator[str]:
             both("số liệu", "read models"),
             28,
             both("dựng bên cạnh", "built alongside the old ones"),
-            f" @ {result['position']}, {result['per_second']}/s",
+            f" @ {result['built_to']}, {result['per_second']}/s",
         )
         yield (
             concat("                            ", both("đã chuyển", "switched"))

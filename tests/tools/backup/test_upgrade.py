@@ -127,6 +127,7 @@ def test_a_release_with_the_same_read_models_changes_nothing_and_still_backs_up(
 ) -> None:
     done = told(old.upgrade(str(tmp_path / "backup"), "--json"))
     assert done["changed"] is False
+    assert done["position"] == done["judged"] > 0
     assert old.states() == [(1, "live")]
     verify_backup(tmp_path / "backup", old.house.policy)
     again = old.upgrade(str(tmp_path / "backup"))
