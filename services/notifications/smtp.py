@@ -235,7 +235,10 @@ def _refusal(code: int, reply: bytes | str, recipient: str | None = None) -> Thi
     status = _STATUS.match(text)
     if recipient is not None:
         words = text.replace(recipient, "")
-        if status:
+        if status and status[0] == "5.4.1":
+            # Exchange Online has this one code for an unknown address and for a refusal to relay.
+            is_recipient = "recipient address rejected" in words.lower()
+        elif status:
             # Postfix also reports an unknown sender in reply to the recipient.
             is_recipient = bool(_RECIPIENT_STATUS.fullmatch(status[0])) and "Sender" not in words
         else:

@@ -130,6 +130,8 @@ def test_a_refused_address_delays_no_other_and_a_failing_server_loses_nothing(
         ("552 5.2.2 Mailbox full", True),
         ("550 5.5.0 Mailbox unavailable", True),
         ("550 Unrouteable address", True),
+        ("550 5.4.1 Recipient address rejected: Access denied.", True),
+        ("550 5.4.1 Relay Access Denied", False),
         ("554 5.7.1 Relay access denied", False),
         ("550 relay not permitted", False),
         ("550 5.1.0 <thidua@example.vn>: Sender address rejected", False),
