@@ -45,6 +45,11 @@ WAKE_LOCK = """navigator.wakeLock.request = async () => {
     },
   };
 };"""
+ONLY_AFTER_A_TAP = """{
+  const grant = navigator.wakeLock.request;
+  navigator.wakeLock.request = () => Promise.reject(new DOMException("", "NotAllowedError"));
+  addEventListener("pointerup", () => { navigator.wakeLock.request = grant; });
+}"""
 PAUSE_BEFORE_STORING = """() => {
   const encrypt = crypto.subtle.encrypt.bind(crypto.subtle);
   const resumed = new Promise((resolve) => { window.resume = resolve; });
@@ -155,6 +160,21 @@ def test_a_suspended_tab_neither_blocks_another_nor_overwrites_its_share(page, s
         reaches(page, "confirm")
         reaches(other, "confirm")
     assert all(read_entry(1, raw).is_recorded for raw in site.door.raw[site.start :])
+
+
+def test_a_refused_wake_lock_asks_for_a_tap(page, tmp_path):
+    page.set_viewport_size({"width": 390, "height": 844})
+    agree(page)
+    page.add_init_script(WAKE_LOCK + ONLY_AFTER_A_TAP)
+    page.reload()
+    request = page.locator("[data-wake-refused]:visible button")
+    expect(request).to_be_visible()
+    screenshot(page, tmp_path / "tap.png")
+
+    request.click()
+
+    expect(page.locator("html")).to_have_attribute("data-screen", "awake")
+    expect(request).to_have_count(0)
 
 
 def test_the_screen_stays_on_for_the_rounds_and_the_hall_tells_of_lost_secrets(

@@ -10,11 +10,19 @@ async function adjust() {
   if (!isHeld && isWanted && !document.hidden) sentinel = await navigator.wakeLock?.request("screen");
 }
 
-export function keepAwake(wanted) {
-  isWanted = wanted;
-  // A browser may refuse, as when the battery is low. The page also asks her to keep the screen on.
-  queue = queue.then(adjust).catch(() => {});
+function askForTap(isRefused) {
+  for (const note of document.querySelectorAll("[data-wake-refused]")) note.hidden = !isRefused;
 }
 
+export function keepAwake(wanted) {
+  isWanted = wanted;
+  // Safari refuses a page's first lock until she taps, and any browser may refuse when the battery is low.
+  queue = queue.then(adjust).then(
+    () => askForTap(false),
+    () => askForTap(isWanted),
+  );
+}
+
+document.addEventListener("click", () => keepAwake(isWanted));
 // The browser releases the lock whenever the page is hidden.
 document.addEventListener("visibilitychange", () => keepAwake(isWanted));
