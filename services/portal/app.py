@@ -19,7 +19,7 @@ from services.reporting.log_process import engine_from_settings, new_app
 from services.reporting.settings import ArchiveReaderSettings
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.service.health_routes import tell_health
-from thidua.service.store_faults import StoreFault, fault_of
+from thidua.service.store_faults import StoreFault, StoreRefusedError, fault_of
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -57,6 +57,8 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
             return f"web position={await asyncio.to_thread(read_log_position)}", []
         except NoReadModelsError as error:
             return "web position=0", [str(error)]
+        except StoreRefusedError as error:
+            return "web position=?", [str(error)]
         except SQLAlchemyError as error:
             fault = fault_of(error)
             is_silent = fault is StoreFault.SILENT

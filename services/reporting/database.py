@@ -37,6 +37,7 @@ from services.reporting.columns import METADATA, JsonText, integer_column
 from services.reporting.database_errors import install_error_classifier
 from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from thidua.errors import RetryError
+from thidua.service.store_faults import StoreFault, StoreRefusedError
 
 State = Literal["live", "building", "kept"]
 
@@ -101,6 +102,8 @@ def open_engine(url: str) -> Engine:
             connect_args=POSTGRES_TIMEOUTS,
         )
         install_error_classifier(engine)
+        # This comes first, because SQLAlchemy's own first query fails obscurely on an SQL_ASCII database.
+        event.listen(engine, "connect", _require_unicode, insert=True)
     else:
         options: dict[str, Any] = {"connect_args": {"timeout": 30}}
         if not parsed.database:
@@ -110,6 +113,17 @@ def open_engine(url: str) -> Engine:
         event.listen(engine, "connect", _prepare_sqlite)
         event.listen(engine, "begin", _begin_sqlite)
     return engine
+
+
+def _require_unicode(connection: Any, _: object) -> None:
+    encoding = connection.info.parameter_status("server_encoding")
+    if encoding == "SQL_ASCII" and connection.info.encoding == "utf-8":
+        # Such a database stores the client's bytes unchanged.
+        return
+    if encoding != "UTF8":
+        store = f"PostgreSQL ({connection.info.dbname}, {encoding})"
+        connection.close()
+        raise StoreRefusedError(store, StoreFault.ENCODING)
 
 
 def _prepare_sqlite(connection: Any, _: object) -> None:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import structlog
-from sqlalchemy.exc import OperationalError
+from sqlalchemy.exc import DBAPIError, OperationalError
 
 from services.reporting.database import (
     FencedError,
@@ -35,6 +35,7 @@ from services.reporting.projections.log.parked import park_entries, parked
 from services.reporting.rebuild import switch_generation
 from services.reporting.rows import BufferedRows
 from thidua.errors import LogCorruptError, RetryError, StopError
+from thidua.service.store_faults import StoreFault, StoreRefusedError, fault_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -144,6 +145,10 @@ class Projector:
                 self._apply_or_resync(new_entries)
             except OperationalError as error:
                 raise DatabaseUnavailableError(str(error.orig)) from error
+            except DBAPIError as error:
+                if fault_of(error) is StoreFault.TABLES:
+                    raise StoreRefusedError("PostgreSQL", StoreFault.TABLES) from error
+                raise
 
     def _apply_or_resync(self, entries: Sequence[tuple[int, bytes]]) -> None:
         try:

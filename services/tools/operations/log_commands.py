@@ -13,7 +13,7 @@ from typing import Annotated, Any
 
 import typer
 from redis.exceptions import RedisError
-from sqlalchemy.exc import OperationalError
+from sqlalchemy.exc import OperationalError, ProgrammingError
 
 from services.archive.store import SealedLog
 from services.archive.trimming import NotTrimmedError, trim_log_to
@@ -390,7 +390,7 @@ def exit_on_error() -> Iterator[None]:
     except (RedisError, TimeoutError) as error:
         echo(describe_store_error("Redis", error), err=True)
         raise typer.Exit(Exit.FAILED) from None
-    except OperationalError as error:
+    except (OperationalError, ProgrammingError) as error:
         echo(describe_store_error(both("Cơ sở dữ liệu", "the database"), error), err=True)
         raise typer.Exit(Exit.FAILED) from None
     except (ThiduaError, OSError) as error:

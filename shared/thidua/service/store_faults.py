@@ -1,4 +1,4 @@
-"""Classification of Redis and PostgreSQL connection errors into four causes, each with its own fix."""
+"""Classification of Redis and PostgreSQL errors into causes, each with its own fix."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 class StoreFault(Enum):
-    """The cause of a connection failure, with a message and a remedy in Vietnamese and English."""
+    """The cause of a store's failure, with a message and a remedy in Vietnamese and English."""
 
     PASSWORD = (
         both("sai tên người dùng hoặc mật khẩu", "wrong user or password"),
@@ -51,12 +51,40 @@ class StoreFault(Enum):
             "See whether the address is right and the server runs.",
         ),
     )
+    TABLES = (
+        both(
+            "thiếu bảng số liệu; nếu projector không tạo, hãy dựng lại theo docs/vi/mat-may.md",
+            "tables are missing; unless the projector creates them, rebuild the read models (docs/backup.md, When data is lost)",
+        ),
+        both("Các bảng này được dựng lại từ sổ.", "These tables are rebuilt from the log."),
+    )
+    ENCODING = (
+        both(
+            "cơ sở dữ liệu không dùng bảng mã UTF8 nên không lưu được tiếng Việt",
+            "the database's encoding is not UTF8, so it cannot hold Vietnamese text",
+        ),
+        both(
+            "Hãy tạo cơ sở dữ liệu mới với TEMPLATE template0 ENCODING 'UTF8', như trong postgres_roles.sql.",
+            "Create a new database with TEMPLATE template0 ENCODING 'UTF8', as postgres_roles.sql does.",
+        ),
+    )
+    OTHER = (
+        both("máy chủ báo lỗi", "the server reports an error"),
+        both("Hãy xem nhật ký của máy chủ.", "Read the server's log."),
+    )
 
     def __init__(self, says: str, remedy: str) -> None:
         self.says = says
         self.remedy = remedy
 
 
+_SQLSTATES: Final = (
+    (("28P01",), StoreFault.PASSWORD),
+    (("28", "3D000", "42501"), StoreFault.LOGIN),
+    (("3F000", "42P01", "42703"), StoreFault.TABLES),
+    (("08", "57"), StoreFault.SILENT),
+)
+"""Prefixes of PostgreSQL's error codes. The first match counts."""
 _CERTIFICATE_MARKERS: Final = ("certificate", "ssl error", "tlsv1 alert", "does not support ssl")
 _LOGIN_MARKERS: Final = (
     "authentication required",
@@ -74,7 +102,7 @@ _PASSWORD_MARKERS: Final = ("password", "wrongpass")
 
 
 class StoreRefusedError(StopError):
-    """The database server is reachable but rejects the connection, so retrying will not help."""
+    """The database server is reachable but cannot be used, so retrying will not help."""
 
     def __init__(self, store: str, fault: StoreFault) -> None:
         super().__init__(f"{store}: {fault.says}")
@@ -87,11 +115,15 @@ class StoreRefusedError(StopError):
 
 def fault_of(error: BaseException) -> StoreFault:
     """
-    Classify a database driver's connection error as a :class:`StoreFault`.
+    Classify a database driver's error as a :class:`StoreFault`, by its SQLSTATE if it has one.
 
-    Neither driver has exception classes for these cases, so the messages from the server or OpenSSL are
-    matched, including those of chained exceptions.
+    Redis has none, and neither has a failure to connect to PostgreSQL. For those, the messages from the server
+    or OpenSSL are matched, including those of chained exceptions.
     """
+    for cause in _exception_chain(error):
+        if state := getattr(cause, "sqlstate", None):
+            faults = (fault for prefixes, fault in _SQLSTATES if state.startswith(prefixes))
+            return next(faults, StoreFault.OTHER)
     messages = [f"{type(cause).__name__} {cause}".lower() for cause in _exception_chain(error)]
     if any(isinstance(cause, ssl.SSLCertVerificationError) for cause in _exception_chain(error)):
         return StoreFault.AUTHORITY

@@ -6,6 +6,7 @@ from difflib import get_close_matches
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
+from fastapi import Request
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse, Response
 from sqlalchemy.exc import SQLAlchemyError
@@ -16,12 +17,14 @@ from services.portal.core.history_cache import InvalidAsOfError, StillRebuilding
 from services.reporting.snapshot import NoReadModelsError
 from thidua.errors import RejectError, RetryError, ThiduaError
 from thidua.refusals import Code, problem
+from thidua.service.store_faults import StoreRefusedError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
-    from fastapi import FastAPI, Request
+    from fastapi import FastAPI
+    from starlette.types import ASGIApp, Receive, Scope, Send
 
 log = structlog.get_logger(__name__)
 
@@ -217,7 +220,24 @@ def add_error_handlers(
         LogLoadingError,
         TooManyWaitingError,
         SQLAlchemyError,
+        StoreRefusedError,
         ArchiveFaultError,
         ArchiveUnreadableError,
     ):
         app.add_exception_handler(kind, handle_service_unavailable)
+    app.add_middleware(_NulGuard, not_found_response)
+
+
+class _NulGuard:
+    """Middleware that answers "not found" to an address with a NUL character, which PostgreSQL would refuse in a query."""
+
+    def __init__(self, app: ASGIApp, not_found: Callable[[Request, str], Response]) -> None:
+        self._app = app
+        self._not_found = not_found
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        answer = self._app
+        if scope["type"] == "http" and ("\0" in scope["path"] or b"%00" in scope["query_string"]):
+            printable = {**scope, "path": scope["path"].replace("\0", "%00")}
+            answer = self._not_found(Request(printable), "%00")
+        await answer(scope, receive, send)

@@ -1,0 +1,107 @@
+"""The script for the roles works on an ordinary hosted PostgreSQL, and a fault of the database is called by its name."""
+
+import subprocess
+from contextlib import asynccontextmanager
+
+import httpx
+import pytest
+from sqlalchemy import make_url
+
+from services.portal.app import create_web
+from services.reporting.database import open_engine
+from services.reporting.projector import Projector
+from services.reporting.settings import ArchiveReaderSettings
+from services.reporting.snapshot import read_snapshot
+from services.tools.operations.provision import _create_roles_sql
+from services.tools.scenarios.demo import SEED
+from tests.support.played import played
+from thidua.service.store_faults import StoreRefusedError
+from thidua.testing.servers import own_postgres
+
+pytestmark = pytest.mark.postgres
+SCRIPT = _create_roles_sql({"reporting": "a", "reader": "b"})
+
+
+@pytest.fixture
+def server():
+    with own_postgres() as started:
+        yield make_url(started.url)
+
+
+@pytest.fixture
+def entries(tmp_path_factory):
+    return played(SEED, tmp_path_factory.getbasetemp())[1][:40]
+
+
+def psql(server, script, **parts):
+    url = str(server.set(drivername="postgresql", **parts))
+    command = ["psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1", url]
+    subprocess.run(command, input=script, text=True, check=True)
+
+
+def address(server, user):
+    return str(server.set(username=user, database="thidua"))
+
+
+def project(server, entries, request):
+    engine = open_engine(address(server, "reporting"))
+    request.addfinalizer(engine.dispose)
+    projector = Projector(engine)
+    projector.start()
+    projector.apply(entries)
+    return projector
+
+
+@asynccontextmanager
+async def site(server, folder):
+    url = address(server, "reader")
+    settings = ArchiveReaderSettings(origin="sandbox/thu", database_url=url, archive_dir=folder)
+    app = create_web(settings)
+    async with app.router.lifespan_context(app):
+        yield httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://site")
+
+
+@pytest.mark.parametrize("encoding", ["UTF8", "SQL_ASCII", "LATIN1"])
+def test_the_script_needs_no_superuser_and_no_default_encoding(server, entries, encoding, request):
+    psql(
+        server,
+        f"UPDATE pg_database SET encoding = pg_char_to_encoding('{encoding}');"
+        "CREATE ROLE customer LOGIN CREATEROLE CREATEDB;",
+    )
+
+    psql(server, SCRIPT, username="customer")
+    project(server, entries, request)
+    psql(server, SCRIPT, username="customer")
+
+    reader = open_engine(address(server, "reader"))
+    request.addfinalizer(reader.dispose)
+    with read_snapshot(reader) as read:
+        assert read.position == len(entries)
+
+
+@pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1", "WIN1258"])
+def test_a_database_that_cannot_hold_our_text_is_named_at_the_start(server, encoding, request):
+    psql(server, f"CREATE DATABASE thidua TEMPLATE template0 ENCODING {encoding};{SCRIPT}")
+
+    with pytest.raises(StoreRefusedError, match=f"thidua, {encoding}"):
+        project(server, [], request)
+
+
+async def test_missing_tables_call_for_the_rebuild(server, entries, tmp_path, request):
+    psql(server, SCRIPT)
+    projector = project(server, entries[:-1], request)
+    psql(server, "DROP SCHEMA public CASCADE; CREATE SCHEMA public;", database="thidua")
+
+    with pytest.raises(StoreRefusedError, match="rebuild the read models"):
+        projector.apply(entries)
+    async with site(server, tmp_path) as client:
+        assert "rebuild the read models" in (await client.get("/health/ready")).text
+
+
+async def test_an_address_with_a_nul_is_not_found(server, entries, tmp_path, request):
+    psql(server, SCRIPT)
+    project(server, entries, request)
+
+    async with site(server, tmp_path) as client:
+        for path in ("/nop-excel/mau/tu-cham/A/B/2020%00", "/v1/timeline?unit=%00", "/en/%00"):
+            assert (await client.get(path)).status_code == 404
