@@ -17,6 +17,8 @@ x-guarded: &guarded
 x-service: &service
   <<: *guarded
   image: ${THIDUA_IMAGE:-thidua:dev}
+  # Our two images are built here, and are in no registry.
+  pull_policy: never
   init: true
   stop_grace_period: 30s
   mem_limit: ${THIDUA_MEMORY:-512m}
@@ -223,7 +225,6 @@ services:
       <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_init
       THIDUA_INSIDE_COMPOSE: "true"
-      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
       COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
       THIDUA_AUTHORITY: ${THIDUA_AUTHORITY:-}
       THIDUA_AUTHORITY_NAME: ${THIDUA_AUTHORITY_NAME:-}
@@ -344,10 +345,14 @@ services:
       <<: [*environment, *access]
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
       THIDUA_VOTING_PAGE: ${THIDUA_VOTING_PAGE:-/}
-      THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-}
+      THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-${LOGO_FILE:+/logo}}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
       THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
-    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/web:/run/secrets:ro"]
+    volumes:
+      - archive:/archive:ro
+      - ${THIDUA_SECRETS:-./secrets}/mounts/web:/run/secrets:ro
+      # In the short syntax, a bare name would be a volume's, and a mistyped path would become a folder.
+      - {type: bind, source: "${LOGO_FILE:-/dev/null}", target: /logo, read_only: true, bind: {create_host_path: false}}
     networks: [database, edge]
     depends_on:
       <<: *projected
@@ -432,6 +437,7 @@ services:
   site: &site
     <<: *guarded
     image: ${PROXY_IMAGE:-thidua-proxy:dev}
+    pull_policy: never
     build:
       context: ..
       dockerfile: deploy/Dockerfile
@@ -486,13 +492,12 @@ services:
     <<: *guarded
     profiles: [provision]
     image: ${PROXY_IMAGE:-thidua-proxy:dev}
+    pull_policy: never
     restart: "no"
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     entrypoint: [/etc/thidua-proxy/certificate]
-    environment:
-      <<: *proxied
-      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
+    environment: *proxied
     volumes: ["./proxy:/etc/thidua-proxy:ro", "${THIDUA_SECRETS:-./secrets}/tls:/tls"]
     network_mode: none
     mem_limit: 64m
@@ -503,6 +508,7 @@ services:
   provision:
     <<: *guarded
     image: ${THIDUA_IMAGE:-thidua:dev}
+    pull_policy: never
     restart: "no"
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE]
@@ -511,7 +517,6 @@ services:
       [/deploy/check-project, "${COMPOSE_PROJECT_NAME:-}", "${THIDUA_ENV_FILE:-}", /deploy/check-keys, /archive, /secrets, python, -m, services]
     command: [provision, /secrets, --check, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
     environment:
-      THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
       # Empty keeps the name of an existing log, and gives a new log a random one.
       THIDUA_ORIGIN: ${THIDUA_ORIGIN:-}
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
@@ -544,6 +549,7 @@ services:
     <<: *guarded
     profiles: [access]
     image: ${THIDUA_IMAGE:-thidua:dev}
+    pull_policy: never
     restart: "no"
     user: "999:999"
     entrypoint: [thidua, access]
@@ -569,6 +575,7 @@ services:
     <<: *guarded
     profiles: [vault]
     image: ${THIDUA_IMAGE:-thidua:dev}
+    pull_policy: never
     restart: "no"
     # Publishing an erasure reads the log's name from a variable only.
     entrypoint: [sh, -c, 'THIDUA_ORIGIN=$$(cat /run/secrets/origin) exec thidua vault "$$@"', vault]
@@ -598,6 +605,7 @@ services:
     <<: *guarded
     profiles: [operator]
     image: ${THIDUA_IMAGE:-thidua:dev}
+    pull_policy: never
     restart: "no"
     # Root, because it reads files of several users and restores their ownership.
     user: "0:0"
@@ -606,7 +614,7 @@ services:
     working_dir: /backups
     environment:
       <<: [*commit_point, *evidence_bucket, *layout]
-      # Only the containers of commands get it, so that another shell's value restarts no service.
+      # No container that `up` starts may have it: another shell's value would restart all that depend on it.
       THIDUA_LANGUAGE: ${THIDUA_LANGUAGE:-}
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_operator
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url

@@ -68,6 +68,7 @@ from services.portal.features.task_forms import routes as task_forms
 from services.portal.features.voting import routes as voting
 from services.portal.features.workspace import routes as workspace
 from services.portal.features.year import routes as year
+from services.reporting.settings import image_type
 
 if TYPE_CHECKING:
     from fastapi import FastAPI, Request
@@ -187,7 +188,10 @@ def add_site(
 
     @app.get(LOGO_URL, include_in_schema=False)
     def serve_logo() -> FileResponse:
-        return FileResponse(renderer.branding.logo, headers={"cache-control": "max-age=3600"})
+        logo = renderer.branding.logo
+        return FileResponse(
+            logo, media_type=image_type(logo), headers={"cache-control": "max-age=3600"}
+        )
 
     app.mount("/static", StaticFiles(directory=STATIC), name="static")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Annotated, Final
 
@@ -10,7 +11,23 @@ from pydantic import Field, field_validator
 from services.access.settings import AccessSettings
 from thidua._language import both
 
-_IMAGE_SUFFIXES: Final = (".png", ".jpg", ".jpeg", ".svg")
+_IMAGE_TYPES: Final = (
+    ("image/png", {".png"}, rb"\x89PNG"),
+    ("image/jpeg", {".jpg", ".jpeg"}, rb"\xff\xd8\xff"),
+    ("image/svg+xml", {".svg"}, rb"(?s).{0,4096}<svg\b"),
+)
+
+
+def image_type(path: Path) -> str | None:
+    """Return the media type of a readable logo. Compose mounts it without its suffix, so then its content decides."""
+    try:
+        content = path.read_bytes()
+    except OSError:
+        return None
+    for media_type, suffixes, start in _IMAGE_TYPES:
+        if path.suffix.lower() in suffixes or (not path.suffix and re.match(start, content)):
+            return media_type
+    return None
 
 
 class ArchiveReaderSettings(AccessSettings):
@@ -38,10 +55,10 @@ class ArchiveReaderSettings(AccessSettings):
     @field_validator("site_logo")
     @classmethod
     def _require_image_file(cls, path: str) -> str:
-        if path and not (path.lower().endswith(_IMAGE_SUFFIXES) and Path(path).is_file()):
+        if path and not image_type(Path(path)):
             message = both(
-                "cần đường dẫn đến một tệp PNG, JPEG hoặc SVG có sẵn",
-                "must be the path of an existing PNG, JPEG or SVG file",
+                "cần đường dẫn đến một tệp PNG, JPEG hoặc SVG có sẵn, cho phép đọc",
+                "must be the path of an existing, readable PNG, JPEG or SVG file",
             )
             raise ValueError(message)
         return path

@@ -24,6 +24,7 @@ from tests.deploy.lost_machine import prove_lost_machine
 from tests.deploy.named_faults import prove_named_faults
 from tests.deploy.not_root import prove_not_root
 from tests.deploy.plain_compose import prove_plain_compose
+from tests.deploy.profiles import prove_profiles
 from tests.deploy.recoveries import prove_recoveries
 from tests.deploy.second_checkout import prove_second_checkout
 from tests.deploy.stack import Stack
@@ -44,6 +45,7 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "recoveries": partial(prove_recoveries, release="2a5b6284"),
     "named-faults": prove_named_faults,
     "first-hour": prove_first_hour,
+    "profiles": prove_profiles,
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,
     "not-root": prove_not_root,

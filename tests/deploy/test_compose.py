@@ -224,9 +224,11 @@ def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> No
             volumes.add("notifications:/notifications")
         if name == "archive":
             volumes.add("redis-data:/redis:ro")
-        assert {
-            volume for volume in SERVICES[name]["volumes"] if "/mounts/" not in volume
-        } == volumes
+        mounted = list(SERVICES[name]["volumes"])
+        if name == "web":
+            logo = mounted.pop()
+            assert (logo["target"], logo["read_only"]) == ("/logo", True)
+        assert {volume for volume in mounted if "/mounts/" not in volume} == volumes
 
 
 def test_secrets_come_from_files_alone() -> None:
@@ -292,7 +294,8 @@ def test_every_variable_of_the_compose_file_is_in_the_example_and_a_default_is_t
     assert {name for name, _, _ in used} == {*example, "COMPOSE_PROJECT_NAME", "THIDUA_ENV_FILE"}
     for name, kind, default in used:
         assert kind, f"{name} neither has a default nor is required"
-        if kind == "-" and default:
+        # The logo's defaults stand for "no file", which the example writes as an empty value.
+        if kind == "-" and default and "LOGO" not in name:
             assert default == example[name], name
 
 
@@ -303,3 +306,15 @@ def test_postgres_has_connections_and_processes_for_four_web_processes_and_all_o
     reserved_for_superusers = 3
     assert (len(readers) + 3) * MAX_CONNECTIONS + reserved_for_superusers <= int(allowed)
     assert SERVICES["postgres"]["pids_limit"] > int(allowed) + 20
+
+
+def test_only_the_containers_of_commands_have_the_operators_language():
+    having = {
+        name for name, one in SERVICES.items() if "THIDUA_LANGUAGE" in one.get("environment", ())
+    }
+    assert having == {"access", "operator", "vault"}
+
+
+def test_no_image_that_is_built_here_is_pulled():
+    built = [one for one in SERVICES.values() if ":-thidua" in one["image"]]
+    assert {one.get("pull_policy") for one in built} == {"never"}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import ssl
 import subprocess
 from typing import TYPE_CHECKING
@@ -25,7 +26,7 @@ case $* in
   *"$REFUSED"*) echo "refused" >&2; exit 1 ;;
   *" config --services") printf 'proxy\n'; for _ in $(seq 1 20000); do echo "another-service"; done ;;
   *" config --format json")
-    printf '  "%s": "%s",\n' name thidua file "$HERE/secrets/redis_url_operator" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
+    printf '  "%s": "%s",\n' name "${PROJECT:-thidua}" file "$HERE/secrets/redis_url_operator" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
       THIDUA_UP_SECONDS 1200 THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}" ;;
   "info "*) echo "${DOCKER_ROOT:-/var/lib/docker}" ;;
   "volume ls --quiet") echo "${VOLUME:-}" ;;
@@ -79,7 +80,7 @@ def test_the_proxy_is_found_among_the_services_however_compose_writes_them(tmp_p
     done, lines = up(tmp_path)
     assert done.returncode == 0, done.stderr
     assert any(line.endswith("build --quiet init site") for line in lines)
-    assert any(line.endswith("run --rm --no-TTY certificate") for line in lines)
+    assert any(line.endswith("--rm --no-TTY certificate") for line in lines)
     assert "https://thidua.example:8443/" in done.stdout
 
 
@@ -99,7 +100,7 @@ def test_a_redis_that_knows_another_operator_reads_its_users_anew(tmp_path: Path
 
 
 def test_nothing_is_started_or_stopped_when_the_settings_name_another_log(tmp_path: Path) -> None:
-    done, lines = up(tmp_path, refused="run --rm --no-TTY provision")
+    done, lines = up(tmp_path, refused="--rm --no-TTY provision")
     assert done.returncode == 1
     assert not [line for line in lines if " up " in line or " stop" in line or "restart" in line]
 
@@ -226,3 +227,32 @@ def test_docker_from_the_snap_is_named_before_anything_is_built(tmp_path):
     assert done.returncode == 1
     assert "Ubuntu's snap" in done.stderr
     assert not any(" build " in command for command in commands)
+
+
+def test_only_a_service_whose_profile_is_off_is_removed_and_before_the_start(tmp_path):
+    _, lines = up(tmp_path)
+
+    [removal] = [line for line in lines if " rm " in line]
+    assert removal.endswith("--profile * rm --stop --force prometheus")
+    assert not [line for line in lines[: lines.index(removal)] if " up " in line]
+
+
+@pytest.mark.parametrize("options", [(), ("--down",)])
+def test_every_stop_includes_every_profile(tmp_path, options):
+    _, lines = up(tmp_path, *options, STORES_INTERNAL="false")
+
+    [stop] = [line for line in lines if " down" in line]
+    assert "--profile * down" in stop
+
+
+@pytest.mark.parametrize(("project", "warns"), [("thidua", True), ("thidua-example-8180", False)])
+def test_an_ignored_override_file_is_named_except_by_the_example(tmp_path, project, warns):
+    private = shutil.ignore_patterns("secrets", "*backup*", "example-data", ".env")
+    deploy = shutil.copytree(DEPLOY, tmp_path / "deploy", ignore=private)
+    (tmp_path / "compose.override.yaml").touch()
+
+    done, lines = up(tmp_path, deploy=deploy, PROJECT=project)
+
+    assert done.returncode == 0, done.stderr
+    assert ("does not apply compose.override.yaml" in done.stderr) == warns
+    assert not [line for line in lines if "compose.override" in line]

@@ -36,8 +36,8 @@ if TYPE_CHECKING:
     from services.routing import Process
 
 UNAVAILABLE: Final = (
-    "Hệ thống đang khởi động lại hoặc tạm dừng; dữ liệu đã gửi không mất. Hãy thử lại sau ít giây.\n"
-    "This part of the system is restarting or stopped; nothing that was sent is lost. Try again in a few seconds.\n"
+    "Hệ thống đang khởi động lại hoặc tạm dừng. Hãy thử lại sau ít giây; nếu vẫn chưa được, hãy báo người vận hành.\n"
+    "This part of the system is restarting or stopped. Try again in a few seconds, and tell the operator if it lasts.\n"
 )
 MAX_WHOLE_BYTES: Final = 256 * 1024
 SAFE_METHODS: Final = ("GET", "HEAD")
