@@ -41,8 +41,9 @@ def _latest_ranking(year, paper, about):
 
 
 def _approved_ranking(year, paper, about):
-    """Check a paper that keeps the last approved ranking. Minutes keep the one that their conference accepted."""
-    approval = year.history.last("scores-accepted", conference=about)
+    """Check a paper that keeps the last approved ranking. Minutes keep that of their conference."""
+    approval = year.history.last("ranking-approved", conference=about)
+    approval = approval or year.history.last("scores-accepted", conference=about)
     approval = approval or year.history.last("ranking-approved")
     if approval is None:
         return _latest_ranking(year, paper, about)
