@@ -273,3 +273,19 @@ def test_every_page_that_the_code_names_exists() -> None:
     }
     assert b"docs/operations.md" in named
     assert {address for address in named if not (ROOT / address.decode()).exists()} == set()
+
+
+def test_the_readmes_subscriber_is_the_real_one() -> None:
+    [shown] = re.findall(r"```py\n(.*?)```", text(ROOT / "README.md"), re.DOTALL)
+    source = (ROOT / "services/pledges/app.py").read_text(encoding="utf-8")
+    assert " ".join(shown.split()) in " ".join(source.split())
+
+
+def test_the_readmes_speeds_are_those_of_the_performance_page() -> None:
+    speed = text(ROOT / "README.md").partition("**Speed**")[2].partition("\n\n")[0]
+    figure = re.compile(r"\d+(?:[.,]\d+)*(?: m?s\b)?")
+    assert (
+        set()
+        < set(figure.findall(speed))
+        <= set(figure.findall(text(ROOT / "docs/performance.md")))
+    )
