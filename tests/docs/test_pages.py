@@ -28,7 +28,7 @@ PATH = re.compile(
 )
 MADE_WHEN_RUN = re.compile(
     r"^(thidua\.toml|report\.json|lca\.json|outbox\.(?:jsonl|sqlite3))$|^deploy/(\.env|secrets/|backups/|example-data/)|^founded\.json$|^/|daemon\.json$|^(last-backup|log|manifest|redis|gate)\.json$"
-    r"|^(secrets/)?(alerts|webhooks)\.toml$|^acknowledged-findings\.json$"
+    r"|^(secrets/)?(alerts|webhooks)\.toml$|^acknowledged-findings\.json$|^compose\.override\.yaml$"
 )
 SETTING = re.compile(r"\bTHIDUA_[A-Z_]*[A-Z]\b")
 MAX_WORDS_IN_A_CELL = 40
