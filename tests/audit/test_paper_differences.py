@@ -1,6 +1,7 @@
 """Whatever hides text in a paper, or adds to it, is a difference; only the rebuilt paper says where the blanks are."""
 
 import io
+import re
 from datetime import UTC, datetime
 
 import pytest
@@ -106,3 +107,124 @@ def test_a_picture_is_a_difference_even_in_a_blank_for_running_text():
 def test_an_escaped_line_break_is_no_difference():
     _, differences = compare_edited(SHEET, "Trang", "_x000a_Trang")
     assert differences == ()
+
+
+def differs_after(*edits):
+    """Return whether a paper differs once each pattern has been replaced in its part."""
+    write = {False: to_word, True: to_workbook}[edits[0][0].startswith("xl/")]
+    parts = unpacked(write(build(Details()), FOOTER))
+    for part, pattern, new in edits:
+        text, count = re.subn(pattern, new, parts.get(part, b"").decode(), flags=re.DOTALL)
+        assert count, pattern
+        parts[part] = text.encode()
+    return bool(compare(parts, write)[1])
+
+
+@pytest.mark.parametrize(
+    ("cell", "run", "differs"),
+    [
+        ("FFFF00", "", False),
+        ("auto", '<w:highlight w:val="green"/>', False),
+        ("auto", '<w:shd w:val="pct15"/>', False),
+        ("002060", '<w:color w:val="FFFFFF"/>', False),
+        ("002060", "", True),
+        ("FF0000", '<w:color w:val="FF0000"/>', True),
+        ("auto", '<w:color w:val="FFFF00"/>', True),
+        ("auto", '<w:color w:val="000000" w:themeColor="background1"/>', True),
+        ("auto", '<w:highlight w:val="black"/><w:shd w:fill="FFFFFF"/>', True),
+        ("auto", '<w:shd w:val="solid" w:fill="FFFFFF"/>', True),
+        ("auto", '<w:color w:val="FFFFFF"/><w:shd w:val="nil" w:fill="000000"/>', True),
+        ("002060", '<w:color w:val="FFFFFF"/><w:highlight w:val="white"/>', True),
+        ("FFFF00", "<w:strike/>", True),
+    ],
+)
+def test_colours_in_word_are_judged_by_their_contrast(cell, run, differs):
+    pattern = f"(</w:tcPr>(?:(?!</w:tcPr>).)*?)({FIGURE})"
+    assert differs_after((BODY, pattern, rf'<w:shd w:fill="{cell}"/>\1{run}\2')) == differs
+
+
+@pytest.mark.parametrize(
+    ("fill", "ink", "differs"),
+    [
+        ('rgb="FFFFFF00"', 'theme="1"', False),
+        ('indexed="13"', 'indexed="8"', False),
+        ('theme="3" tint="0.79998168889431442"', 'auto="1"', False),
+        ('theme="0" tint="-4.9989318521683403E-2"', 'theme="1"', False),
+        ('theme="3"', 'theme="0"', False),
+        ('theme="0" tint="-0.9"', 'theme="1"', True),
+        ('rgb="FFFFFF00"', 'indexed="13"', True),
+        ('theme="0"', 'indexed="9"', True),
+        ('theme="99"', 'theme="1"', True),
+        ('theme="0" tint="x"', 'theme="1"', True),
+    ],
+)
+def test_colours_in_a_workbook_are_judged_by_their_contrast(fill, ink, differs):
+    added = f'<fill><patternFill patternType="solid"><fgColor {fill}/></patternFill></fill></fills>'
+    edits = {"</fills>": added, 'fillId="0"': 'fillId="2"', "<color [^>]*>": f"<color {ink}/>"}
+    assert differs_after(*(("xl/styles.xml", *edit) for edit in edits.items())) == differs
+
+
+@pytest.mark.parametrize(
+    ("anchor", "place", "differs"),
+    [
+        ("oneCellAnchor", r"\1<xdr:ext \4/>", False),
+        ("oneCellAnchor", r'\1<xdr:ext cx="9000000" cy="9000000"/>', True),
+        ("oneCellAnchor", r"\1", True),
+        ("absoluteAnchor", r"<xdr:pos \3/><xdr:ext \4/>", False),
+        ("absoluteAnchor", r'<xdr:pos x="0" y="600000"/><xdr:ext \4/>', True),
+    ],
+)
+def test_a_sheets_picture_is_judged_by_its_place_and_size(anchor, place, differs):
+    part = "xl/drawings/drawing1.xml"
+    pattern = "(<xdr:from>.*</xdr:from>).*</xdr:to>(.*<a:off (.*?)/><a:ext (.*?)/>)"
+    assert differs_after((part, "twoCellAnchor", anchor), (part, pattern, rf"{place}\2")) == differs
+
+
+def part_with_picture():
+    parts = unpacked(to_word(build(Details()), FOOTER))
+    return next(name for name, part in parts.items() if b"<wp:inline" in part)
+
+
+@pytest.mark.parametrize(
+    ("offset", "wrap", "differs"),
+    [(635, "Square", False), (-3_000_000, "Square", True), (0, "None", True)],
+)
+def test_an_anchored_picture_must_stay_in_place_and_cover_nothing(offset, wrap, differs):
+    place = (
+        '<wp:positionH relativeFrom="column"><wp:posOffset>0</wp:posOffset></wp:positionH>'
+        f'<wp:positionV relativeFrom="paragraph"><wp:posOffset>{offset}</wp:posOffset></wp:positionV>'
+        f"<wp:wrap{wrap}/><wp:extent "
+    )
+    part = part_with_picture()
+    assert differs_after((part, "wp:inline", "wp:anchor"), (part, "<wp:extent ", place)) == differs
+
+
+@pytest.mark.parametrize(("position", "differs"), [("", False), (";position:absolute", True)])
+def test_a_picture_of_the_older_format_must_be_in_the_line(position, differs):
+    def shape(found):
+        side = f"{int(found[1]) / 12_700:.1f}pt"
+        return f'<w:pict><v:shape style="width:{side};height:{side}{position}"><v:imagedata/></v:shape></w:pict>'
+
+    assert (
+        differs_after((part_with_picture(), r'<w:drawing>.*?cx="(\d+)".*?</w:drawing>', shape))
+        == differs
+    )
+
+
+@pytest.mark.parametrize(
+    ("form", "marker", "differs"),
+    [("none", "", False), ("none", "%1", False), ("none", "Không", True), ("decimal", "%1", True)],
+)
+def test_a_list_adds_text_only_with_a_visible_marker(form, marker, differs):
+    numbering = (
+        '<numbering><abstractNum abstractNumId="7"><lvl ilvl="0">'
+        f'<numFmt val="{form}"/><lvlText val="{marker}"/></lvl></abstractNum>'
+        '<num numId="3"><abstractNumId val="7"/></num></numbering>'
+    )
+    link = r'\g<0><Relationship Id="list" Type="a/numbering" Target="list.xml"/>'
+    edits = (
+        (BODY, "</w:pPr>", '<w:numPr><w:numId w:val="3"/></w:numPr></w:pPr>'),
+        ("word/_rels/document.xml.rels", "<Relationships [^>]*>", link),
+        ("word/list.xml", "^", numbering),
+    )
+    assert differs_after(*edits) == differs

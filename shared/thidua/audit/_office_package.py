@@ -17,7 +17,8 @@ if TYPE_CHECKING:
 Place = Literal["body", "row", "header", "footer", "hidden", "deleted", "box", "note", "object"]
 MIN_POINTS: Final = 6
 """The size below which text, or a row, counts as hidden."""
-_PALE: Final = re.compile(r"(?:[0-9A-F]{2})?(?:[C-F][0-9A-F]){3}", re.IGNORECASE)
+EMU_PER_POINT: Final = 12_700
+"""Pictures are measured in English Metric Units."""
 
 
 class Line(NamedTuple):
@@ -44,11 +45,6 @@ def make_lines(place: Place, cells: Iterable[str]) -> list[Line]:
 def _paragraphs(text: str) -> tuple[str, ...]:
     lines = unicodedata.normalize("NFC", text).split("\n")
     return tuple(" ".join(line.split()) for line in lines if line.strip())
-
-
-def is_pale(colour: str) -> bool:
-    """Return whether a colour, as hexadecimal RGB, is hard to tell from white paper."""
-    return _PALE.fullmatch(colour) is not None
 
 
 def is_on(value: str | None) -> bool:

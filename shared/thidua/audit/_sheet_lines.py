@@ -7,7 +7,10 @@ from decimal import ROUND_HALF_UP, Decimal
 from typing import TYPE_CHECKING, Final, NamedTuple
 from xml.etree.ElementTree import Element
 
-from thidua.audit._office_package import MIN_POINTS, is_on, is_pale, make_lines, number_of
+from thidua.audit._colours import BLACK, WHITE, Colour, is_legible
+from thidua.audit._office_package import MIN_POINTS, is_on, make_lines, number_of
+from thidua.audit._sheet_anchors import read_axes
+from thidua.audit._sheet_colours import SheetColours
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
 
@@ -29,7 +32,6 @@ _PLAIN_NUMBER: Final = re.compile(r"-?[0-9]{1,15}(?:\.[0-9]{1,30})?(?:E-[0-9]{1,
 _VIETNAMESE_SEPARATORS: Final = str.maketrans(",.", ".,")
 _MARGIN_STYLE: Final = re.compile(r'&"[^"]*"|&K[0-9A-Fa-f]{6}|&[0-9]+|&[LCR]')
 _ADDRESS: Final = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")
-_WHITE: Final = (("theme", "0"), ("indexed", "1"), ("indexed", "9"))
 _OTHER_CONTENT: Final = (
     "conditionalFormatting",
     "legacyDrawing",
@@ -39,6 +41,7 @@ _OTHER_CONTENT: Final = (
     "controls",
 )
 _MAX_COLUMNS: Final = 64
+_MAX_COLOUR_PAIRS: Final = 64
 _MAX_QR_CELLS: Final = 8
 """The rows and columns, added together, that the QR code below a sheet can span."""
 
@@ -46,6 +49,15 @@ _MAX_QR_CELLS: Final = 8
 class _Style(NamedTuple):
     number_format: str = "General"
     hides: bool = False
+    grounds: frozenset[Colour] = frozenset({WHITE})
+
+
+class _String(NamedTuple):
+    """A cell's text. ``hides`` and ``inks`` describe the parts that have their own font."""
+
+    text: str
+    hides: bool = False
+    inks: frozenset[Colour] = frozenset()
 
 
 def read_sheet_lines(package: Package, path: str) -> list[Line]:
@@ -65,33 +77,33 @@ def read_sheet_lines(package: Package, path: str) -> list[Line]:
 
 
 def _font_hides(font: Element) -> bool:
-    colours = font.findall("color")
-    return (
-        any(is_pale(colour.get("rgb", "")) for colour in colours)
-        or any(colour.get(name) == value for colour in colours for name, value in _WHITE)
-        or any(is_on(one.get("val", "true")) for one in font.findall("strike"))
-        or any(number_of(one.get("val"), 0) < MIN_POINTS for one in font.findall("sz"))
-    )
+    is_struck = any(is_on(one.get("val", "true")) for one in font.findall("strike"))
+    return is_struck or any(number_of(one.get("val"), 0) < MIN_POINTS for one in font.findall("sz"))
 
 
-def _fill_hides(fill: Element) -> bool:
-    colours = fill.findall("patternFill[@patternType='solid']/fgColor")
-    return any(not is_pale(one.get("rgb", "")) and one.get("theme") != "0" for one in colours)
+def _lacks_contrast(inks: frozenset[Colour], grounds: frozenset[Colour]) -> bool:
+    if len(inks) * len(grounds) > _MAX_COLOUR_PAIRS:
+        return True  # Every cell could repeat that work.
+    return not all(is_legible(ink, ground) for ink in inks for ground in grounds)
 
 
-def _read_styles(root: Element) -> dict[str, _Style]:
+def _read_styles(root: Element, colours: SheetColours) -> dict[str, _Style]:
     formats = _BUILT_IN_FORMATS | {
         one.get("numFmtId", ""): one.get("formatCode", "") for one in root.findall("numFmts/*")
     }
     fonts = {at for at, font in enumerate(root.findall("fonts/*")) if _font_hides(font)}
-    fills = {at for at, fill in enumerate(root.findall("fills/*")) if _fill_hides(fill)}
+    inks = dict(enumerate(map(colours.of_font, root.findall("fonts/*"))))
+    fills = dict(enumerate(map(colours.of_fill, root.findall("fills/*"))))
     styles = {}
     for at, style in enumerate(root.findall("cellXfs/*")):
         number = style.get("numFmtId", "0")
-        hides = (
-            number_of(style.get("fontId"), 0) in fonts or number_of(style.get("fillId"), 0) in fills
-        )
-        styles[str(at)] = _Style(formats.get(number, f"#{number}"), hides)
+        font = int(number_of(style.get("fontId"), 0))
+        fill = int(number_of(style.get("fillId"), 0))
+        grounds = fills.get(fill, frozenset({WHITE}))
+        if fill == 0 or not is_on(style.get("applyFill", "true")):
+            grounds |= {WHITE}  # A program may leave such a fill out.
+        hides = font in fonts or _lacks_contrast(inks.get(font, frozenset({BLACK})), grounds)
+        styles[str(at)] = _Style(formats.get(number, f"#{number}"), hides, grounds)
     return styles
 
 
@@ -100,10 +112,11 @@ def _unescaped(text: str) -> str:
     return re.sub(r"_x000([9AaDd])_", lambda found: chr(int(found[1], 16)), text)
 
 
-def _read_string(item: Element) -> tuple[str, bool]:
-    """Return a cell's string, and whether a part of it is hidden."""
+def _read_string(item: Element, colours: SheetColours) -> _String:
     text = "".join(one.text or "" for one in (*item.findall("t"), *item.findall("r/t")))
-    return _unescaped(text), any(map(_font_hides, item.iter("rPr")))
+    fonts = list(item.iter("rPr"))
+    inks = frozenset(ink for font in fonts for ink in colours.of_font(font))
+    return _String(_unescaped(text), any(map(_font_hides, fonts)), inks)
 
 
 def _displayed(text: str, number_format: str, *, is_number: bool) -> str:
@@ -165,9 +178,13 @@ class _Layout:
 class _Reader:
     def __init__(self, package: Package, book: str) -> None:
         self._package = package
-        self._styles = _read_styles(package.tree(package.first_related(book, "styles")))
+        styles = package.tree(package.first_related(book, "styles"))
+        self._colours = SheetColours(styles, package.tree(package.first_related(book, "theme")))
+        self._styles = _read_styles(styles, self._colours)
         strings = package.tree(package.first_related(book, "sharedStrings")).findall("si")
-        self._strings = {str(at): _read_string(item) for at, item in enumerate(strings)}
+        self._strings = {
+            str(at): _read_string(item, self._colours) for at, item in enumerate(strings)
+        }
         # Cells can repeat one long shared string, so the text may be far longer than the file.
         self._length_left = MAX_FILE // 10
 
@@ -197,12 +214,12 @@ class _Reader:
     def _cell(self, cell: Element) -> tuple[str, bool]:
         style = self._styles.get(str(int(number_of(cell.get("s"), 0))), _Style())
         kind = cell.get("t", "n")
-        text = cell.findtext("v", "")
-        hides = False
+        string = _String(cell.findtext("v", ""))
         if kind == "s":
-            text, hides = self._strings.get(text, ("?", False))
+            string = self._strings.get(string.text, _String("?"))
         elif kind == "inlineStr":
-            text, hides = _read_string(next(cell.iter("is"), Element("is")))
+            string = _read_string(next(cell.iter("is"), Element("is")), self._colours)
+        text = string.text
         if text:
             text = _displayed(text, style.number_format, is_number=kind == "n")
         if (formula := cell.findtext("f")) is not None:
@@ -211,17 +228,17 @@ class _Reader:
         self._length_left -= len(text)
         if self._length_left < 0:
             raise WorkbookError(SheetCode.FILE_TOO_LARGE, str(MAX_FILE // 10), "")
-        return text, hides or style.hides
+        return text, string.hides or style.hides or _lacks_contrast(string.inks, style.grounds)
 
     def _drawings(self, sheet: str, last_row: int) -> Iterator[str]:
         """Name each picture and text box. A small picture beside the sheet's last two lines is where the QR code stands."""
+        rows, columns = read_axes(self._package.tree(sheet), _MAX_COLUMNS)
         for anchor in self._package.tree(self._package.first_related(sheet, "drawing")):
-            top, left, bottom, right = (
-                number_of(anchor.findtext(f"{corner}/{axis}"), MAX_FILE)
-                for corner in ("from", "to")
-                for axis in ("row", "col")
+            top, bottom = rows.span(anchor)
+            left, right = columns.span(anchor)
+            is_small = (
+                top <= bottom and left <= right and bottom - top + right - left <= _MAX_QR_CELLS
             )
-            is_small = bottom - top + right - left <= _MAX_QR_CELLS
             if anchor.find("pic") is not None and is_small and last_row - 2 <= top <= last_row:
                 yield "QR"
             else:
