@@ -69,7 +69,7 @@ class Papers:
         ).content
 
     def compare(self, raw):
-        return self.finder.find(read_content(unpacked(raw)))
+        return self.finder.find(read_content(unpacked(raw))).rebuilt
 
     def differences(self, raw):
         return list(side_by_side(self.compare(raw).differences))

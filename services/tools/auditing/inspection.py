@@ -7,15 +7,18 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.documents.blocks import DRAFT_NOTICE
 from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.features.documents.filed_papers import FiledPapers
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.year.cycles import all_cycles
+from services.tools.auditing.blank_statements import StatementFinder
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import flag_outdated_results
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.names import collect_names
+from services.tools.auditing.overtaken import DecisionReview
 from services.tools.auditing.rebuilding import PaperFinder
 from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.year_results import Key, YearResult, in_words, list_results
@@ -33,7 +36,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.year.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
     from thidua.audit._inspection import Inspection
-    from thidua.audit._paper_files import Paper
+    from thidua.audit._paper_files import Content, Paper
     from thidua.audit.verified_archive import HeldFolder
 
 
@@ -65,7 +68,29 @@ class _LogInspection:
         boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
         with replay_read_models(archive.pages, position) as read:
             finder = PaperFinder(read, boxes, footer)
-            return [paper.content and finder.find(paper.content) for paper in papers]
+            return [
+                paper.content and self._review(finder, paper.content, position) for paper in papers
+            ]
+
+    def _review(self, finder: PaperFinder, content: Content, position: int) -> RebuiltPaper | None:
+        found = finder.find(content)
+        if found is None:
+            return None
+        facts = self._facts(found.rebuilt.cycle)
+        statements = StatementFinder(facts)
+        blanks = tuple(
+            one._replace(statements=statements.find(one.text)) for one in found.rebuilt.blanks
+        )
+        rebuilt = found.rebuilt._replace(blanks=blanks)
+        if rebuilt.differences:
+            return rebuilt  # What such a paper grants is not known.
+        is_draft = any(
+            line.place == "body" and line.text == DRAFT_NOTICE.text for line in content.lines
+        )
+        review = DecisionReview(self._read, facts, position, blanks)
+        return rebuilt._replace(
+            overtaken=tuple(review.overtaken(found.document.grants, is_draft=is_draft))
+        )
 
     def changes_after(self, position: int, cycle: str | None) -> tuple[Change, ...]:
         if cycle is None:

@@ -69,7 +69,8 @@ class BlankSearch:
         self._instructions = {Signature(()).hand}
         """What a draft tells its reader to replace or delete, so that a paper may have it or not."""
         self._trials: dict[frozenset[tuple[str, str]], _Trial] = {}
-        self._document({})
+        self.document = self._document({})
+        """The document with the details that :meth:`compare` has found."""
 
     def compare(self) -> tuple[tuple[FilledBlank, ...], tuple[Difference, ...]]:
         """Return what the paper has in its blanks, and where else it differs."""
@@ -87,6 +88,7 @@ class BlankSearch:
             # An earlier release left dots where the log now suggests a paper's own number.
             other = self._search(one for one in texts if not (one.assumed and one.is_shared))
             best = min(best, other, key=lambda trial: trial.distance)
+        self.document = self._document(best.typed)
         return tuple(dict.fromkeys(self._filled(best))), best.match.differences
 
     def _search(self, marked: Iterable[Blank]) -> _Trial:
@@ -217,7 +219,9 @@ class BlankSearch:
             if texts and blank.kind == "text":
                 texts = [" / ".join(texts)]
             for text in texts:
-                yield FilledBlank(blank.label, text.rstrip(".;"), blank.kind == "amount")
+                yield FilledBlank(
+                    blank.label, text.rstrip(".;"), blank.kind == "amount", blank.kind == "text"
+                )
 
 
 def _paragraphs(lines: Sequence[Line]) -> list[str]:

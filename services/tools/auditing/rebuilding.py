@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final, NamedTuple
 
@@ -44,6 +44,13 @@ class _Candidate(NamedTuple):
     word_pairs: set[tuple[str, str]]
 
 
+class FoundPaper(NamedTuple):
+    """A rebuilt paper, and its document with the dates and amounts of the auditor's copy."""
+
+    rebuilt: RebuiltPaper
+    document: OfficialDocument
+
+
 class PaperFinder:
     """The documents at one log position. Offices rename their files, so a paper is found by its words."""
 
@@ -53,7 +60,7 @@ class PaperFinder:
         self._footer = footer
         self._by_cycle: dict[str, list[_Candidate]] = {}
 
-    def find(self, content: Content) -> RebuiltPaper | None:
+    def find(self, content: Content) -> FoundPaper | None:
         """Return the document that equals *content*, or else the one that differs least from it, if any resembles it."""
         text = " ".join(line.text for line in content.lines)
         cycles = all_cycles(self._read)
@@ -61,7 +68,7 @@ class PaperFinder:
         # The year itself may be what was changed.
         return self._find_among(content, named) or self._find_among(content, cycles)
 
-    def _find_among(self, content: Content, cycles: Sequence[Cycle]) -> RebuiltPaper | None:
+    def _find_among(self, content: Content, cycles: Sequence[Cycle]) -> FoundPaper | None:
         pairs = _word_pairs([line.text for line in content.lines])
 
         def resemblance(candidate: _Candidate) -> float:
@@ -85,16 +92,16 @@ class PaperFinder:
                 continue
             rebuilt = self._render(candidate, content.ending)
             if rebuilt.content.digest == content.digest:
-                return rebuilt
+                return FoundPaper(rebuilt, candidate.document)
             nearest.append((candidate, rebuilt))
         compared = []
         for candidate, rebuilt in nearest:
             compared.append(self._compare(content, candidate, rebuilt))
-            if not compared[-1].differences:
+            if not compared[-1].rebuilt.differences:
                 break
-        return min(compared, key=lambda one: len(one.differences), default=None)
+        return min(compared, key=lambda one: len(one.rebuilt.differences), default=None)
 
-    def _compare(self, content: Content, found: _Candidate, rebuilt: RebuiltPaper) -> RebuiltPaper:
+    def _compare(self, content: Content, found: _Candidate, rebuilt: RebuiltPaper) -> FoundPaper:
         def build(details: Details) -> OfficialDocument:
             kind = DOCUMENT_KINDS[found.kind]
             built = build_document(self._read, self._boxes, kind, found.cycle, found.about, details)
@@ -105,7 +112,7 @@ class PaperFinder:
 
         search = BlankSearch(content.lines, rebuilt.content.lines, build, render)
         blanks, differences = search.compare()
-        return rebuilt._replace(blanks=blanks, differences=differences)
+        return FoundPaper(rebuilt._replace(blanks=blanks, differences=differences), search.document)
 
     def _candidates(self, content: Content, cycles: Sequence[Cycle]) -> Iterator[_Candidate]:
         for cycle in cycles:
@@ -120,7 +127,7 @@ class PaperFinder:
             for about in subjects:
                 document = build_document(self._read, self._boxes, kind, cycle, about)
                 if document is not None:
-                    pairs = _word_pairs(astuple(document))
+                    pairs = _word_pairs(astuple(replace(document, grants=())))
                     yield _Candidate(cycle, kind.code, about, document, pairs)
 
     def _render(self, found: _Candidate, ending: str) -> RebuiltPaper:

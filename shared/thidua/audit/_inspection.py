@@ -45,6 +45,17 @@ class Year(NamedTuple):
     changes: tuple[Change, ...] | None
 
 
+class Overtaken(NamedTuple):
+    """
+    An award on a paper that the log's end does not support.
+
+    It ``is_contradicted`` unless the paper is a marked draft, the log once recorded it so, or it is still undecided.
+    """
+
+    text: str
+    is_contradicted: bool
+
+
 class RebuiltPaper(NamedTuple):
     """A paper as the log alone gives it, with what an auditor's copy has in its blanks and where else that differs."""
 
@@ -55,6 +66,7 @@ class RebuiltPaper(NamedTuple):
     content: Content
     blanks: tuple[FilledBlank, ...] = ()
     differences: tuple[Difference, ...] = ()
+    overtaken: tuple[Overtaken, ...] = ()
 
 
 class Inspection(Protocol):

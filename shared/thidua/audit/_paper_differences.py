@@ -40,6 +40,17 @@ class FilledBlank(NamedTuple):
     label: str
     text: str
     is_amount: bool
+    is_running: bool = False
+    """Whether the blank is one for running text, and not for one line."""
+    statements: tuple[str, ...] = ()
+    """Its sentences that name a unit, an award or an amount."""
+
+    @property
+    def printed_length(self) -> int:
+        """How many of its characters the list of papers shows."""
+        if self.is_running:
+            return min(len(self.text), _MAX_BLANK)
+        return len(self.text)
 
 
 class Difference(NamedTuple):
@@ -78,12 +89,21 @@ def describe_blanks(blanks: Sequence[FilledBlank]) -> Iterator[str]:
     }
     for is_amount, heading in groups.items():
         texts = {
-            one.text.casefold(): _quoted(one.text, _MAX_BLANK)
+            (one.text.casefold(), one.printed_length): _quoted(one.text, one.printed_length)
             for one in blanks
             if one.is_amount == is_amount
         }
         if texts:
             yield concat(heading, ": ", join("; ", texts.values()), ".")
+
+
+def list_cut_statements(blanks: Sequence[FilledBlank]) -> list[str]:
+    """Return each shortened blank's label with its sentences that name a unit, an award or an amount."""
+    return [
+        f"{one.label}: {' '.join(_quoted(text, len(text)) for text in one.statements)}"
+        for one in blanks
+        if one.statements and one.printed_length < len(one.text)
+    ]
 
 
 def list_blanks(blanks: Sequence[FilledBlank]) -> list[str]:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from thidua.audit._causes import Causes
-    from thidua.audit._inspection import Change, Inspection, RebuiltPaper
+    from thidua.audit._inspection import Change, Inspection, Overtaken, RebuiltPaper
     from thidua.audit._paper_files import Paper
     from thidua.tlog.tiles import TileFolder
 
@@ -71,6 +71,11 @@ class PaperCheck:
     @property
     def text_finding(self) -> str:
         """The sentence that says how the text compares with the log's, or why it was not compared."""
+        if self.overtaken:
+            return both(
+                "Nội dung, trừ các chỗ trống, trùng với sổ lúc lập văn bản, nhưng nay KHÔNG CÒN phù hợp với sổ.",
+                "Apart from any blanks, the text is the log's at its checkpoint, but the log has since OVERTAKEN it.",
+            )
         if self.rebuilt is not None:
             return _COMPARISONS[self.comparison]
         heading = both("Nội dung CHƯA được đối chiếu", "The text was NOT compared")
@@ -104,6 +109,23 @@ class PaperCheck:
     def differs(self) -> bool:
         """Whether the paper differs from the rebuilt one outside its blanks."""
         return bool(self.differences)
+
+    @property
+    def overtaken(self) -> list[Overtaken]:
+        """The awards on the paper that the log's end does not support."""
+        if self.rebuilt is None:
+            return []
+        return list(self.rebuilt.overtaken)
+
+    @property
+    def is_contradicted(self) -> bool:
+        """Whether the paper passes for a decision that the log has rejected or made otherwise."""
+        return any(one.is_contradicted for one in self.overtaken)
+
+    @property
+    def is_disputed(self) -> bool:
+        """Whether the paper keeps a report from passing."""
+        return self.differs or self.is_contradicted
 
     @property
     def needs_text_caveat(self) -> bool:
@@ -142,7 +164,13 @@ class PaperCheck:
             "state": self.state,
             "text_confirmed": self.is_text_confirmed,
             "comparison": self.comparison,
-            "blanks": [blank._asdict() for blank in self.blanks],
+            "blanks": [
+                {"label": one.label, "text": one.text, "is_amount": one.is_amount}
+                for one in self.blanks
+            ],
+            "overtaken": [
+                {**_texts(one.text), "contradicted": one.is_contradicted} for one in self.overtaken
+            ],
             **_texts(concat(self.finding, " ", self.text_finding)),
             "rebuilt": None,
             "changes": None,

@@ -17,6 +17,7 @@ from thidua.audit._paper_differences import (
     IN_PAPER,
     describe_blanks,
     list_blanks,
+    list_cut_statements,
     side_by_side,
 )
 from thidua.audit._verdict import (
@@ -188,6 +189,7 @@ def render_report(scope: Scope, found: Verified | str, language: Language) -> st
         _add_records(page, found)
         _add_signature(page)
         _add_differences(page, found)
+        _add_statements(page, found)
         _add_checks(page, found)
     return f"<!doctype html>\n{tostring(page.root, encoding='unicode', method='html')}\n"
 
@@ -202,21 +204,8 @@ def _describe_scope(scope: Scope) -> list[str]:
     ]
 
 
-def _list_attention(found: Verified) -> list[str]:
-    """Return what a person has to follow up, each with the part that has the details."""
+def _remark_on_blanks(found: Verified) -> list[str]:
     remarks = []
-    if found.fails or any(check.differs for check in found.papers):
-        remarks.append(_KEEP_EVIDENCE)
-    if any(check.differs for check in found.papers):
-        vi = "Các dòng khác sổ nêu tại phụ lục. Nguyên nhân có thể là văn bản bị sửa, hoặc được lập theo câu chữ của phiên bản khác."
-        en = "The annex has the lines that differ. The cause could be an edit, or another release's wording."
-        remarks.append(both(vi, en))
-    if count := sum(caveat.count for caveat in reported_findings(found)):
-        vi = f"Có {count} điểm cần xác minh thêm, nêu tại phần III."
-        remarks.append(both(vi, f"Part III has findings to follow up ({count})."))
-    if count := sum(check.rebuilt is None for check in found.papers):
-        vi = f"Có {count} văn bản CHƯA được đối chiếu nội dung; lý do và cách làm nêu tại phần V."
-        remarks.append(both(vi, f"Part V says which papers were NOT compared, and why ({count})."))
     if count := sum(bool(check.blanks) for check in found.papers):
         vi = f"Có {count} văn bản đã điền chỗ trống. Sổ không xác nhận được phần điền thêm; hãy đọc phần đó (trích tại phần V) và so với kết quả tại phần VI."
         en = f"The log cannot confirm what was filled into the blanks of {count} of the papers. Read that (part V), and compare it with the results in part VI."
@@ -226,6 +215,32 @@ def _list_attention(found: Verified) -> list[str]:
         remarks.append(
             both(vi, f"Part V has papers with amounts that the log cannot confirm ({count}).")
         )
+    if count := sum(any(one.statements for one in check.blanks) for check in found.papers):
+        vi = f"Có {count} văn bản mà phần điền thêm nêu tên đơn vị, hình thức khen thưởng hoặc số tiền. Sổ KHÔNG xác nhận các câu đó; nguyên văn in tại phần V hoặc phụ lục."
+        en = f"In {count} of the papers, a blank names a unit, an award or an amount. The log does NOT confirm those sentences, which part V or the annex prints whole."
+        remarks.append(both(vi, en))
+    return remarks
+
+
+def _list_attention(found: Verified) -> list[str]:
+    """Return what a person has to follow up, each with the part that has the details."""
+    remarks = []
+    if found.fails or any(check.is_disputed for check in found.papers):
+        remarks.append(_KEEP_EVIDENCE)
+    if any(check.differs for check in found.papers):
+        vi = "Các dòng khác sổ nêu tại phụ lục. Nguyên nhân có thể là văn bản bị sửa, hoặc được lập theo câu chữ của phiên bản khác."
+        en = "The annex has the lines that differ. The cause could be an edit, or another release's wording."
+        remarks.append(both(vi, en))
+    if any(check.overtaken for check in found.papers):
+        vi = "Phần V nêu từng nội dung khen thưởng trên văn bản mà sổ nay ghi khác."
+        remarks.append(both(vi, "Part V has each award on a paper that the log now has otherwise."))
+    if count := sum(caveat.count for caveat in reported_findings(found)):
+        vi = f"Có {count} điểm cần xác minh thêm, nêu tại phần III."
+        remarks.append(both(vi, f"Part III has findings to follow up ({count})."))
+    if count := sum(check.rebuilt is None for check in found.papers):
+        vi = f"Có {count} văn bản CHƯA được đối chiếu nội dung; lý do và cách làm nêu tại phần V."
+        remarks.append(both(vi, f"Part V says which papers were NOT compared, and why ({count})."))
+    remarks += _remark_on_blanks(found)
     if count := sum(caveat.count for caveat in found.caveats if caveat.kind == "file-not-used"):
         vi = f"Có {count} tệp KHÔNG được đối chiếu, nêu tại phần III."
         remarks.append(both(vi, f"Part III names files that were NOT checked ({count})."))
@@ -360,7 +375,12 @@ def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
     page.section("Văn bản đã đối chiếu", "Papers checked")
     papers = sorted(
         found.papers,
-        key=lambda check: (not check.differs, check.rebuilt is not None, not check.blanks),
+        key=lambda check: (
+            not check.is_disputed,
+            not check.overtaken,
+            check.rebuilt is not None,
+            not check.blanks,
+        ),
     )
     if papers:
         vi = "Chỉ văn bản được lưu từ trước khi kiểm tra mới giúp phát hiện việc viết lại sổ."
@@ -405,7 +425,11 @@ def _describe_paper(check: PaperCheck, scope: Scope) -> list[str]:
         return [concat(both("CHƯA đối chiếu", "NOT compared"), ": ", check.paper.fault, ".")]
     if check.state != "continued":
         return [concat(check.text_finding, " ", check.finding)]
-    lines = [check.text_finding, *describe_blanks(check.blanks)]
+    lines = [
+        check.text_finding,
+        *(one.text for one in check.overtaken),
+        *describe_blanks(check.blanks),
+    ]
     if check.rebuilt is None:
         vi = "Thay YEAR bằng mã ghi trong ngoặc sau tên năm thi đua ở phần VI."
         command = offer_rebuilt_paper(check, scope.copy, ["--fingerprint", scope.fingerprint])
@@ -433,6 +457,21 @@ def _add_differences(page: _Page, found: Verified) -> None:
         page.table("even", [IN_LOG, IN_PAPER], list(side_by_side(check.differences)))
         for row in page.body[-1].findall("tr"):
             _mark_changed_words(*row.iter("p"))
+
+
+def _add_statements(page: _Page, found: Verified) -> None:
+    papers = [check for check in found.papers if list_cut_statements(check.blanks)]
+    if not papers:
+        return
+    vi = "Phụ lục. Những câu điền thêm có nêu đơn vị, hình thức khen thưởng hoặc số tiền"
+    page.add(
+        "h2", both(vi, "Annex. Sentences in long blanks that name a unit, an award or an amount")
+    )
+    vi = "Sổ không xác nhận các câu này; hãy so với kết quả tại phần VI."
+    page.add("p", both(vi, "The log does not confirm them; compare them with part VI."))
+    for check in papers:
+        page.add("h3", check.paper.name)
+        page.bullets(list_cut_statements(check.blanks))
 
 
 def _mark_changed_words(rebuilt: Element, held: Element) -> None:

@@ -45,6 +45,7 @@ _BLANKS = both(
 )
 _PAPER_GROUPS = {
     "different": both("khác sổ", "different from the log's"),
+    "overtaken": both("không còn phù hợp với sổ", "overtaken by the log"),
     "same": both("trùng với sổ", "the same as the log's"),
     "blanks-filled": both(
         "trùng với sổ trừ các chỗ trống đã điền", "the same apart from their blanks"
@@ -86,8 +87,8 @@ def format_verdict(verified: Verified) -> str:
 
 
 def verdict_paragraphs(verified: Verified) -> list[str]:
-    """Return what is said of the papers that differ, of the log, and of all papers."""
-    return [*name_differing_papers(verified), _judge_log(verified), *_count_papers(verified)]
+    """Return what is said of the disputed papers, of the log, and of all papers."""
+    return [*name_disputed_papers(verified), _judge_log(verified), *_count_papers(verified)]
 
 
 def _judge_log(verified: Verified) -> str:
@@ -96,7 +97,7 @@ def _judge_log(verified: Verified) -> str:
     if not verified.holds:
         return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified._summary)
     heading = both("ĐÚNG", "Passed")
-    if name_differing_papers(verified):
+    if name_disputed_papers(verified):
         heading = both("Về sổ", "The log")
     proven = both(
         f"{verified.size} mục của sổ đều có chữ ký hợp lệ, không bị sửa sau khi niêm phong và được xét đúng quy tắc.",
@@ -118,13 +119,21 @@ def _judge_log(verified: Verified) -> str:
 
 
 def _count_papers(verified: Verified) -> list[str]:
-    counts = Counter[str](check.comparison for check in verified.papers)
+    counts = Counter(map(_group_of, verified.papers))
     if not counts:
         return []
     groups = (
         concat(f"{counts[group]} ", text) for group, text in _PAPER_GROUPS.items() if counts[group]
     )
     sentences = [concat(both("Về văn bản", "The papers"), ": ", join("; ", groups), ".")]
+    outdated = both(
+        "Dự thảo hoặc quyết định có nội dung đã thay đổi về sau (không phải dấu hiệu giả mạo)",
+        "Drafts or decisions whose awards changed later, which is no sign of forgery",
+    )
+    sentences += _name_papers(
+        outdated,
+        [check for check in verified.papers if check.overtaken and not check.is_contradicted],
+    )
     if any(change.before for check in verified.papers for change in check.changes or ()):
         sentences.append(
             both(
@@ -135,12 +144,29 @@ def _count_papers(verified: Verified) -> list[str]:
     return [join(" ", sentences)]
 
 
-def name_differing_papers(verified: Verified) -> list[str]:
-    """Return the sentence that names the papers that differ from the log's, if any do."""
-    names = ", ".join(check.paper.name for check in verified.papers if check.differs)
-    if not names:
+def _group_of(check: PaperCheck) -> str:
+    if check.overtaken:
+        return "overtaken"
+    return check.comparison
+
+
+def name_disputed_papers(verified: Verified) -> list[str]:
+    """Return the sentences that name the papers that differ from the log's, and the decisions that it contradicts."""
+    differing = both("CÓ VĂN BẢN KHÁC SỔ", "These papers DIFFER from the log")
+    contradicted = both(
+        "CÓ QUYẾT ĐỊNH TRÁI VỚI KẾT QUẢ TRONG SỔ",
+        "These decisions CONTRADICT what the log has since decided",
+    )
+    return [
+        *_name_papers(differing, [check for check in verified.papers if check.differs]),
+        *_name_papers(contradicted, [check for check in verified.papers if check.is_contradicted]),
+    ]
+
+
+def _name_papers(heading: str, checks: list[PaperCheck]) -> list[str]:
+    if not checks:
         return []
-    return [concat(both("CÓ VĂN BẢN KHÁC SỔ", "These papers DIFFER from the log"), f": {names}.")]
+    return [concat(heading, f": {', '.join(check.paper.name for check in checks)}.")]
 
 
 def list_unproven(verified: Verified) -> list[str]:
@@ -174,6 +200,8 @@ def summarise_changes(check: PaperCheck) -> list[str]:
             "No result changed afterwards.",
         )
     ]
+    if check.overtaken:
+        sentences = []
     if changed:
         heading = both("Kết quả ĐÃ THAY ĐỔI sau đó", "Results that CHANGED afterwards")
         sentences = [concat(heading, ": ", join("; ", changed), ".")]

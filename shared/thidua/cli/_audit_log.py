@@ -46,7 +46,7 @@ _POLICY_FILE: Final = "policy.txt"
 @dataclass(frozen=True, slots=True)
 class AuditReport:
     """
-    The result of :func:`audit_log`, which is true only if the log passed and no paper differs from it.
+    The result of :func:`audit_log`, which is true only if the log passed and no paper differs from it or contradicts it.
 
     ``path`` is the printable report. ``verified`` has each check, warning and paper; it is ``None`` if the log
     failed while it was being copied.
@@ -114,7 +114,7 @@ def _optional_path(path: str | Path | None) -> Path | None:
 
 
 def _exit_code(verified: Verified) -> int:
-    if verified.holds and not any(check.differs for check in verified.papers):
+    if verified.holds and not any(check.is_disputed for check in verified.papers):
         return 0
     return EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED
 

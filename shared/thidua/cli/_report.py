@@ -75,7 +75,7 @@ def report(
     Copy and verify the log, and write a report to print.
 
     The report is in Vietnamese unless you choose --language en. Exit 0 if the log passed, 4 if it failed, and 9
-    if something could not be checked or a paper differs from the log.
+    if something could not be checked, or a paper differs from the log or contradicts its awards.
     """
     trust = TrustAnchor.from_options(policy, fingerprint)
     language = chosen_language() or Language.VI

@@ -15,14 +15,18 @@ from thidua.audit._coverage import format_coverage
 from thidua.audit._file_review import hash_files
 from thidua.audit._honours import read_workbook
 from thidua.audit._installed import task_with_installed_rules
-from thidua.audit._paper_differences import describe_blanks, describe_differences
+from thidua.audit._paper_differences import (
+    describe_blanks,
+    describe_differences,
+    list_cut_statements,
+)
 from thidua.audit._paper_files import find_papers_among_attachments, read_papers
 from thidua.audit._review import PublisherEvidence
 from thidua.audit._verdict import (
     describe_steps,
     distinct_changes,
     format_verdict,
-    name_differing_papers,
+    name_disputed_papers,
     offer_rebuilt_paper,
     summarise_changes,
 )
@@ -288,7 +292,9 @@ def _format_papers(found: Verified, source: str, options: list[str]) -> list[str
             check.finding,
             check.text_finding,
             *describe_differences(check.differences),
+            *(one.text for one in check.overtaken),
             *describe_blanks(check.blanks),
+            *list_cut_statements(check.blanks),
             *offer_rebuilt_paper(check, source, options),
             *summarise_changes(check),
         ]
@@ -402,7 +408,7 @@ def _format_conclusion(verified: Verified) -> str:
             concat(f"KHÔNG ĐÚNG: {failure.check}", location, "."),
             f"Verification failed: {failure.check}.",
         )
-    if verified.holds and name_differing_papers(verified):
+    if verified.holds and name_disputed_papers(verified):
         return format_verdict(verified)
     if verified.holds:
         return _format_success(verified)

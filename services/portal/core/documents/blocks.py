@@ -274,12 +274,25 @@ Block: TypeAlias = (
 
 
 @dataclass(frozen=True, slots=True)
+class Grant:
+    """An award that a decision confers. ``amount`` is in đồng, and ``None`` where the paper has dots."""
+
+    unit: str
+    recipient: str
+    title: str
+    amount: int | None
+    is_recorded: bool
+    commendation: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class OfficialDocument:
     """
     The content of an official document, independent of its output format.
 
     *title* and *made* are file metadata. *source* names the log entries that its figures come from.
     *day* is the date of the act that it records. *remark* is added to the footer, outside the signed text.
+    *grants* repeats what a decision confers, for an audit to compare with later entries.
     """
 
     title: str
@@ -288,6 +301,7 @@ class OfficialDocument:
     source: str = ""
     day: date | None = None
     remark: str = ""
+    grants: tuple[Grant, ...] = ()
 
 
 def without_needless_notice(paper: OfficialDocument) -> OfficialDocument:

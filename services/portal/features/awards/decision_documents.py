@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.amounts import amount_with_words
@@ -11,6 +12,7 @@ from services.portal.core.documents.blocks import (
     Annex,
     Column,
     DraftingInstruction,
+    Grant,
     Paragraph,
     Table,
 )
@@ -124,7 +126,7 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
             f"{data.unit_full_name(awards[0].unit)}, thuộc {data.cluster_name}",
             (),
         )
-    return assemble_document(
+    document = assemble_document(
         data,
         f"Quyết định tặng {title}",
         *decision_opening(
@@ -154,6 +156,12 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
         *annex,
         *list_with_introduction(Paragraph("Thay đổi sau ngày ký:"), ended),
     )
+    grants = (
+        Grant(award.unit, data.unit_full_name(award.unit), code, reward, is_recorded=award.paid)
+        for award, reward in zip(awards, rewards, strict=True)
+        if not award.ended_by
+    )
+    return replace(document, grants=tuple(grants))
 
 
 def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import Paragraph
+from services.portal.core.documents.blocks import Grant, Paragraph
 from services.portal.core.documents.body import (
     assemble_document,
     end_with_full_stop,
@@ -104,7 +104,7 @@ def build_commendation_decision(data: DocumentData) -> OfficialDocument:
             notices += salary_notices(data)
     proposer = data.authority_name if issuer and issuer != data.cluster_name else unit
     recipient = "cá nhân" if proposal.who == "individual" else "tập thể"
-    return assemble_document(
+    document = assemble_document(
         data,
         f"Quyết định {kind}",
         *decision_opening(
@@ -117,6 +117,9 @@ def build_commendation_decision(data: DocumentData) -> OfficialDocument:
         *split_paragraphs(end_with_full_stop(proposal.achieved)),
         *closing_articles(data, issuer, reward, f"{unit} và {recipient}"),
     )
+    is_recorded = proposal.state == "decided"
+    grant = Grant(proposal.unit, proposal.name_vi, code, amount, is_recorded, proposal.commendation)
+    return replace(document, grants=(grant,))
 
 
 def commended_person(data: DocumentData, proposal: Commendation) -> str:
