@@ -6,8 +6,8 @@ from itertools import combinations_with_replacement
 import pytest
 
 from tests.audit.dishonest import CYCLE, HonestYear, at, payload
-from tests.audit.reordering import END, comparable
-from tests.audit.resending import PRESENT, before, play, publish, vote
+from tests.audit.reordering import END, comparable, results
+from tests.audit.resending import PRESENT, before, play, publish, recorded, vote
 from tests.ballots.secret_ballots import phieu_kin as secret
 from tests.ballots.year_2020 import UNITS
 from thidua.audit._lost_order import COMMUTING
@@ -21,7 +21,10 @@ PAIRS = list(
     dict.fromkeys(pair for group in COMMUTING for pair in combinations_with_replacement(group, 2))
 )
 SECRET_PAIRS = [pair for pair in PAIRS if BY_WORD[pair[0]] in vars(s).values()]
-OPEN_PAIRS = [pair for pair in PAIRS if pair not in SECRET_PAIRS]
+BOX_STEPS = ("slips-issued", "box-sealed")
+"""These have no owner, so the verifiers never let them change places with each other."""
+BOX_PAIRS = [pair for pair in PAIRS if pair[0] in BOX_STEPS and pair[1] not in BOX_STEPS]
+OPEN_PAIRS = [pair for pair in PAIRS if pair not in SECRET_PAIRS and pair[0] not in BOX_STEPS]
 REASON = {"reason": "Ghi nhầm"}
 
 
@@ -54,11 +57,16 @@ def reports(year):
     period = {"code": "quy-3", "name_vi": "Quý III", "last_month": 9, "days": 60}
     data = {"cluster": "BGPB", "year": 2020, "basis": "CV 1", "organisation": {"periods": [period]}}
     operator.administer("cluster-organised.v1", data, at("11-02 08:00"))
+    example = payload(year.last("example-reported", "HGI").jws)["data"]
     acts = {
         "report-submitted": as_played(year, "report-submitted", units),
         "report-withdrawn": own(units, kind="yearly", **REASON),
         "period-reported": own(units, period="quy-3", summary="Báo cáo quý"),
         "score-sheet-submitted": as_played(year, "score-sheet-submitted", units),
+        "bonus-claimed": own(units, adjustment="de-nghi", points="0.5", reason="Có sáng kiến"),
+        "example-reported": [
+            (unit, example | {"unit": unit, "example": unit.lower()}) for unit in units
+        ],
         "target-result-reported": own(units, target="khach-du-lich", value="5", as_of="2020-10-30"),
     }
     return operator, at("11-02 09:00"), at("11-14 00:00"), acts
@@ -122,6 +130,10 @@ def replay(year, pair, order):
     for second, jws in enumerate(signed[::order]):
         reply = operator.send(jws, arrival=time + timedelta(seconds=second))
         assert reply.outcome == "recorded", reply
+    for claim in sorted(recorded(operator, "bonus-claimed"), key=lambda data: data["unit"]):
+        # Scoring cannot close while a claim is unanswered.
+        bonus = claim | {"kind": "bonus"}
+        publish(operator, "LCH", "units.points-adjusted.v1", bonus, "11-02 10:00")
     for sent in year.sent:
         if time < sent.arrival < end:
             operator.send(operator.sign_again(sent, sent.arrival), arrival=sent.arrival)
@@ -134,9 +146,39 @@ def replay(year, pair, order):
 def test_a_listed_pair_gives_the_same_decisions_and_results_in_both_orders(year, pair):
     kept = replay(year, pair, 1)
 
-    results = {"ranking-consolidated", "outcome-decided", "award-decided"}
-    assert results & {kind for refused, kind, _ in kept if not refused}
+    final = {"ranking-consolidated", "outcome-decided", "award-decided"}
+    assert final & {kind for refused, kind, _ in kept if not refused}
     assert replay(year, pair, -1) == kept
+
+
+def replay_paper_ballot(year, pair, order):
+    """Return the results of a paper ballot in which an absent unit acts just after, or before, a step of the board."""
+    operator = before(year, "11-21 09:00")
+    attendance = {"conference": "tong-ket-2020", "present": PRESENT, "absent": ["CBG"]}
+    publish(operator, "LCH", "ballots.attendance-recorded.v1", attendance, "11-21 08:59")
+    opinion = {"ballot": "phieu-1", "member": "CBG", "document": "ab" * 32, "marks": {"LCA": "yes"}}
+
+    def without_the_absent_unit(event):
+        data = event["data"]
+        if "issued_to" in data:
+            data.update(issued_to=PRESENT, unused=2)
+        if "counters" in data:
+            marks = {unit: {"yes": 4} for unit in data["marks"]}
+            data.update(issued=6, returned=6, valid=6, marks=marks)
+
+    step = next(sent for sent in year.sent if f".{pair[0]}." in payload(sent.jws)["type"])
+    time = f"{step.arrival + timedelta(seconds=order):%m-%d %H:%M:%S}"
+    play(operator, "11-21 09:00", time, without_the_absent_unit)
+    publish(operator, "CBG", f"ballots.{pair[1]}.v1", opinion, time)
+    play(operator, time, "11-21 09:20", without_the_absent_unit)
+    assert all(entry.is_recorded for entry in operator.entries()[operator.size :])
+    assert recorded(operator, "tally-published")[0]["written"] == 1
+    return results(operator)
+
+
+@pytest.mark.parametrize("pair", BOX_PAIRS, ids="+".join)
+def test_a_written_opinion_counts_alike_before_and_after_a_step_of_the_board(year, pair):
+    assert replay_paper_ballot(year, pair, 1) == replay_paper_ballot(year, pair, -1)
 
 
 def secret_rounds(held):

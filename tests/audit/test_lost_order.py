@@ -134,6 +134,19 @@ def test_a_days_reports_pass_in_any_order_of_the_units(year, verify, seed):
     assert verdict(verify, operator) == (0, [])
 
 
+def test_a_whole_paper_ballot_passes_with_its_counts_and_signatures_exchanged(year, verify):
+    operator = before(year, "11-21 09:00")
+    lost = [sent for sent in year.sent if at("11-21 09:00") <= sent.arrival < at("11-21 09:20")]
+    for sent in lost:
+        operator.record(sent.jws, sent.arrival)
+    restore_to_before(operator, lost[0].jws, "11-21 09:30")
+    for second, index in enumerate((0, 1, 2, 3, 5, 4, 7, 6)):
+        operator.record(lost[index].jws, at(f"11-21 09:31:0{second}"))
+
+    assert recorded(operator, "outcome-decided")
+    assert verdict(verify, operator) == (0, [])
+
+
 @pytest.mark.parametrize("seed", seeds(8))
 @pytest.mark.search
 def test_a_repair_that_passes_has_the_original_results(year, verify, seed):

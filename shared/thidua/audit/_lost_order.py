@@ -21,9 +21,13 @@ if TYPE_CHECKING:
 
 COMMUTING: Final = (
     ("participation-registered", "pledge-signed", "pledge-declined"),
-    ("report-submitted", "report-withdrawn", "period-reported", "score-sheet-submitted", "target-result-reported"),
+    (
+        "report-submitted", "report-withdrawn", "period-reported", "target-result-reported", "example-reported",
+        "score-sheet-submitted", "bonus-claimed",
+    ),
     ("dossier-submitted",),
     ("vote-cast", "vote-corrected", "written-opinion-received"),
+    ("slips-issued", "box-sealed", "written-opinion-received"),
     ("count-recorded", "count-signed"),
     ("trustee-committed",), ("trustee-published",), ("trustee-shares-sealed",), ("trustee-key-confirmed",),
     ("trustee-drill-passed", "credential-registered"),

@@ -272,12 +272,19 @@ export const COMMUTING = [
     "report-submitted",
     "report-withdrawn",
     "period-reported",
+    "target-result-reported",
+    "example-reported",
     "score-sheet-submitted",
-    "target-result-reported"
+    "bonus-claimed"
   ],
   [
     "secret-vote-cast",
     "tracker-checked"
+  ],
+  [
+    "slips-issued",
+    "box-sealed",
+    "written-opinion-received"
   ],
   [
     "trustee-committed"
