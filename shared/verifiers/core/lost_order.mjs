@@ -57,7 +57,10 @@ export class LostOrder {
     return lost.flatMap((second, index) => {
       // It first arrived where the log has it, and so after all that precede it.
       if (second.earliestMs === second.rxMs && second.lostPosition === null) return [];
-      const first = lost.slice(0, index).findLast((one) => !mayPrecede(one, second));
+      const first = lost
+        .slice(0, index)
+        .reverse()
+        .find((one) => !mayPrecede(one, second));
       if (!first) return [];
       return [{ first, second, isReversed: cameBefore(second, first) }];
     });
