@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from tests.support.clock import real_now
+from tests.support.clock import LAST_YEAR, real_now
 from thidua.clock import LOCAL
 from thidua.law import in_force as law
 
@@ -81,7 +81,7 @@ def _time(layout="%d/%m/%Y", **ahead):
 
 def rules(cluster, year):
     """Return the cluster's own choices on the Rules tab, which replace whatever is prefilled."""
-    return {
+    chosen = {
         "quy-che/mau": cluster.template,
         "to-chuc/loai-nam": {True: "school", False: "calendar"}[cluster.has_school_year],
         "quy-che/can-cu": f"Quyết định số 12 năm {year}",
@@ -90,6 +90,10 @@ def rules(cluster, year):
         "quy-che/can-giao-uoc": _tick(cluster.has_pledge),
         "quy-dinh/late": {True: "refuse", False: "record"}[cluster.refuses_late],
     }
+    if year == LAST_YEAR:
+        # These are no defaults, and nobody types them again in the second year.
+        chosen |= {"quy-che/tuc-so": "3/5", "quy-che/thuong-toi-da": "7"}
+    return chosen
 
 
 def answer(cluster, year, name):

@@ -58,6 +58,7 @@ class TwoYears:
                     await self._enter_first_year()
                 await self._follow_desks()
                 await self._check_results()
+                self._check_rules_were_kept()
             except AssertionError as error:
                 error.add_note("\n".join([str(self.cluster), *self.diary[-12:]]))
                 raise
@@ -209,6 +210,16 @@ class TwoYears:
         for code, clerk in self.clerks.items():
             left = [link for link in clerk.links(await clerk.desk()) if link.is_task]
             assert not left, (code, left)
+
+    def _check_rules_were_kept(self):
+        """Check that the second year has the rules of the first, except those that an office changed."""
+        ledger = self.authority.desk.ledger
+        changed = {"version": True, "adopted_on": True, "basis": True}
+        if self.cluster.begins_on_paper:
+            changed["requirements"] = {"registration", "pledge"}
+        first, second = (ledger.frame(x).rulebook.model_dump(exclude=changed) for x in CYCLES)
+        assert first["voting"]["quorum"]["den"] == 5, "the first year has only the defaults"
+        assert second == first, (first, second)
 
     def _check_agenda(self, cycle):
         """Check that each election of the rules was held, and each title that had a candidate was considered."""

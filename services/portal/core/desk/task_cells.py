@@ -27,6 +27,8 @@ TASK_PARAMETER, UNIT_PARAMETER = "viec", "don-vi"
 """The query parameters that narrow a tab to one task of the signer, or to one unit's columns."""
 BONUS, MINUS = "thuong-nhap-thay", "tru-nhap-thay"
 """The names of a unit's bonus and minus points that belong to no fixed item."""
+KEEPS_RULEBOOK_KEY: Final = "quy-che/nhu-nam-truoc"
+"""The cell that adopts the rules that are prefilled from last year."""
 
 
 class TaskCell(NamedTuple):
@@ -86,6 +88,10 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
     cell = CELLS.get(type(data))
     if cell is None or ledger.judge_version < TABS_EDITABLE_SINCE:
         return None
+    if isinstance(data, u.RulebookAdoptedV5):
+        frame = ledger.frame(offer.subject)
+        if frame.rulebook is None and ledger.frame(frame.before).rulebook is not None:
+            return cell._replace(key=KEEPS_RULEBOOK_KEY)
     fields = dict(data)
     if "adjustment" in fields and not _has_row(ledger, offer.subject, fields):
         fields["adjustment"] = MINUS if dumped_event_field(fields, "kind") == "minus" else BONUS

@@ -12,6 +12,7 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
+from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.salary_warnings import salary_warnings
 from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant, local_day
@@ -71,6 +72,7 @@ def render_batch_review(
                 for found in find_personal_data_in_text(text):
                     persons[PersonalDataMatch(label, found)] = None
     fields = {name: _describe_fields(request, field_specs(CONTRACTS[name].data)) for name in counts}
+    envelopes = [event.envelope for event in plan.events]
     return pages.render_page(
         template,
         f"{ROOT}/{request.code}/{back}",
@@ -89,9 +91,8 @@ def render_batch_review(
         fields=_to_json(fields),
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
-        salary_warnings=list(
-            salary_warnings(request, plan.ledger, [event.envelope for event in plan.events])
-        ),
+        salary_warnings=list(salary_warnings(request, plan.ledger, envelopes)),
+        rule_changes=changes_since_last_year(request, plan.ledger, envelopes),
         **context,
     )
 

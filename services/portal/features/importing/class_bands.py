@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.core.tables.account import SIGNATURE, TITLE
 from services.portal.core.workspace.cells import format_value
 from services.portal.features.rulebook.class_cells import CLASSES
+from services.units import queries as units
 from thidua.contracts.classes import UnitClass
 from thidua.words.codes import Word
 
@@ -101,6 +102,10 @@ def class_changes(year: YearEditor, classes: Sequence[UnitClass]) -> list[DraftC
     rows = {x.recorded_text: x.key.removesuffix("/ten") for x in cells if x.key.endswith("/ten")}
     spare = (f"{CLASSES}/+{index}" for index in count())
     texts = {cell.key: "" for cell in cells if cell.text}
+    earlier = units.adopted_classes(year.ledger.units, year.frame.before)
+    if earlier and year.frame.rulebook is None:
+        # These rows will suggest last year's classes once the draft has the imported table.
+        texts |= {f"{CLASSES}/+{index}/ten": "" for index in range(len(earlier.classes))}
     for one in classes:
         row = rows.get(one.name_vi) or next(spare)
         texts |= {f"{row}/ten": one.name_vi, f"{row}/tu": format_value("number", one.least)}

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from services.portal.core.workspace.cells import format_value
 from services.portal.core.workspace.editor import AUTHORITY, OFFICER
 from services.portal.features.rulebook.set_up import BASIS_KEY, DAY_KEY
 from thidua.contracts import ballots as b
@@ -61,6 +63,20 @@ class Basis:
         )
         if self.is_starting:
             year.require(self.document, self.day)
+        elif year.ledger.frame(frame.before).rulebook and not (
+            self.day.text or self.day.lock_reason
+        ):
+            self.day = self._with_default_day(year)
+
+    def _with_default_day(self, year: YearEditor) -> Cell:
+        """Return the blank ``day`` with a default. Unlike a suggestion, that is no change in a draft about something else."""
+        first, last = year.date_range
+        day = year.today
+        # The other steps of a year that is entered from paper are dated after its rules.
+        if day > last:
+            day = first
+        text = format_value("day", day)
+        return year.declare(replace(self.day, value=day, placeholder=text, is_assumed=True))
 
     def _suggested_document(self, year: YearEditor) -> str | None:
         """Return the document with which the year was opened, or else last year's."""

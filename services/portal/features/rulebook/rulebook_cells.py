@@ -7,6 +7,7 @@ from decimal import Decimal
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.portal.core.desk.task_cells import KEEPS_RULEBOOK_KEY
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Cell, Kind, format_value
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
@@ -20,7 +21,6 @@ from services.portal.features.rulebook.further_rules import (
     with_share,
 )
 from services.portal.features.rulebook.item_cells import ItemCells
-from services.portal.features.rulebook.set_up import KEEPS_RULEBOOK_KEY
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, ScoringTableV5
 from thidua.words._plurals import format_count
@@ -68,15 +68,16 @@ class RulebookCells:
         cell = partial(self._cell, year)
         self.reuse: Cell | None = None
         last_year = year.ledger.frame(year.frame.before).rulebook
+        model = current
         if current is None and last_year is not None and not self.lock_reason:
+            model = last_year
             label = t(
-                "Dùng lại bảng chấm điểm, cách biểu quyết của năm trước",
-                "Keep last year's scoring table and voting rules",
+                "Thông qua quy chế năm nay như dưới đây",
+                "Adopt this year's rules as shown below",
             )
             # Adopting the rulebook is the chair's act.
             suggested = (basis.is_starting and expects_chair) or None
             self.reuse = cell(KEEPS_RULEBOOK_KEY, "yes", label, None, suggested=suggested)
-        model = current or (last_year if self.reuse and self.reuse.value else None)
         self._rules: dict[str, Any] = (
             model.model_dump(exclude_none=True)
             if model
@@ -100,6 +101,11 @@ class RulebookCells:
             self.further = [*self._ties.cells, self._base, *self._further.cells.values()]
         label = t("Quy chế của Cụm", "The cluster's rules")
         self._document = basis.copy(year, "quy-che-cum", label, self.lock_reason, self._old)
+
+    @property
+    def follows_last_year(self) -> bool:
+        """Whether the draft adopts rules that start from last year's, as they are or with changes."""
+        return self.reuse is not None and any(cell.is_changed for cell in self._cells)
 
     def _cell(
         self, year: YearEditor, key: str, kind: Kind, label: str, recorded: object, **options: Any
@@ -183,7 +189,7 @@ class RulebookCells:
         t, old = year.t, self._old
         listed = {item["about"]: item for item in self._rules["voting"]["questions"]}
         usual = default_questions(year.ledger, year.cycle)
-        is_reused = old is None and self.reuse is not None and self.reuse.value
+        is_reused = old is None and self.reuse is not None
         earlier = default_questions(year.ledger, year.frame.before) if is_reused else {}
         names = {office: year.formatter.label("office", office) for office in ("chair", "deputy")}
         # The review still names a recorded question whose title this draft removes.
@@ -283,7 +289,7 @@ class RulebookCells:
     def facts(self) -> Iterator[Fact | Fault]:
         old, basis, settings = self._old, self._basis, self.settings
         changed = [cell for cell in self._cells if cell.is_changed]
-        if old is None and not any(cell.value is not None for cell in changed):
+        if old is None and not changed:
             return
         if settings is None:
             message = Word("Hãy nhập bảng chấm điểm trước.", "Enter the scoring table first.")

@@ -45,7 +45,11 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
     total = number_cell(sums.get("", 0))
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/bang-diem/{year.cycle}")
     if rulebook.reuse:
-        yield fields(t("Quy chế năm trước", "Last year's rules"), rulebook.reuse)
+        note = t(
+            "Bảng chấm điểm và cách biểu quyết dưới đây được điền sẵn theo năm trước, chưa có hiệu lực. Để thông qua, hãy đánh dấu ô này, hoặc sửa hay nhập bảng mới, rồi ký.",
+            "The scoring table and voting rules below are prefilled from last year, and are not in force. To adopt them, tick this box, or edit or import the table, and sign.",
+        )
+        yield fields(t("Quy chế năm trước", "Last year's rules"), rulebook.reuse, note=note)
     yield Table(
         t("Bảng chấm điểm", "Scoring table"),
         [*rows, Row(t("Tổng", "Total"), [Cell(), total], "total")] if rows else [],

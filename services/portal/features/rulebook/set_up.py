@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.desk.task_cells import KEEPS_RULEBOOK_KEY
 from services.portal.core.workspace.draft import Change
 
 if TYPE_CHECKING:
@@ -15,7 +16,6 @@ if TYPE_CHECKING:
 
 BASIS_KEY: Final = "quy-che/can-cu"
 DAY_KEY: Final = "quy-che/ngay"
-KEEPS_RULEBOOK_KEY: Final = "quy-che/nhu-nam-truoc"
 RECORDER_KEY: Final = "quy-che/nhap-thay"
 
 

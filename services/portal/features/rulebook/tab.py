@@ -51,7 +51,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         lambda: rulebook_tables(year, rulebook),
         order=2,
     )
-    classes = ClassCells(year, basis, keeps_last_year=bool(rulebook.reuse and rulebook.reuse.value))
+    classes = ClassCells(year, basis, keeps_last_year=rulebook.follows_last_year)
     yield Part(
         "classes",
         classes.facts if year.frame.opened else tuple,

@@ -39,6 +39,7 @@ from services.portal.core.forms.form_parsing import (
 from services.portal.core.forms.forms import FormBuilder, iter_field_labels, selected_options
 from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
+from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.salary_warnings import salary_warnings
 from services.portal.features.reports.late_penalties import late_penalties
 from services.portal.features.reports.review_warnings import report_warnings
@@ -165,6 +166,7 @@ def render_review(
             (item, task_title(item, desk_request.display_names(item)))
             for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
         ],
+        rule_changes=changes_since_last_year(desk_request, tried.ledger, [envelope]),
         doubts=[
             *first_year_warnings(desk_request, [event.envelope()]),
             *exemption_warnings(

@@ -21,7 +21,7 @@ async def test_a_year_that_is_set_up_early_leaves_its_chair_to_the_election(tmp_
     page = (await authority.client.get("/ban-lam-viec/CC")).text
     assert "được bầu làm" in page
     page = (await authority.client.get(f"/ban-lam-viec/CC/nam/{NEXT}/quy-che")).text
-    assert page.index("Dùng lại bảng chấm điểm") < page.index("Tiêu chí mới")
+    assert page.index("Thông qua quy chế năm nay") < page.index("Tiêu chí mới")
 
 
 async def test_the_former_chair_stays_after_a_conference_without_an_election(tmp_path):
