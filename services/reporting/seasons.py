@@ -49,13 +49,26 @@ class Seasons:
 
 
 def read_seasons(read: ReadSnapshot, cycle: str) -> Seasons:
-    """Return a year's seasons. Each ends with its original deadline or, if there is none, with its period."""
+    """Return a year's seasons. An officer's step of the year's end begins them, because somebody then waits for the units."""
+    seasons = _seasons_by_calendar(read, cycle)
+    if _has_scoring_begun(read, cycle) or _is_conference_under_way(read, cycle):
+        return Seasons(date.min, date.min, seasons.periods)
+    return seasons
+
+
+def conference_season(read: ReadSnapshot, cycle: str) -> date:
+    """Return the first day of the closing conference's season, which convening it does not move."""
+    if _has_scoring_begun(read, cycle):
+        return date.min
+    return _seasons_by_calendar(read, cycle).year_end
+
+
+def _seasons_by_calendar(read: ReadSnapshot, cycle: str) -> Seasons:
+    """Return the seasons that end with their original deadline or, if there is none, with their period."""
     subject = parse_subject(cycle)
     year = subject.year
     organised = find_cluster_organisation(read, subject.cluster, year, subject.authority) or UNSAID
     periods = {one.code: organised.due(one, year).last_day - _LENGTH for one in organised.periods}
-    if _has_year_end_begun(read, cycle):
-        return Seasons(date.min, date.min, periods)
     # An extension gives more time for a task, and must not take the task off the desk.
     original = cycle_regulation(read, cycle, date.min)
     deadlines = Deadlines()
@@ -74,12 +87,13 @@ def half_year_end(year: int, first_month: int) -> date:
     return date(year + years, month + 1, 1) - timedelta(days=1)
 
 
-def _has_year_end_begun(read: ReadSnapshot, cycle: str) -> bool:
-    """Return whether an officer has taken a step of the year's end, after which somebody waits for the units."""
+def _has_scoring_begun(read: ReadSnapshot, cycle: str) -> bool:
     if _YEAR_END_MILESTONES & reached_milestones(read, cycle).keys():
         return True
-    if any(row["step"] == "agreed-scores" for row in read.rows(steps, cycle=cycle)):
-        return True
+    return any(row["step"] == "agreed-scores" for row in read.rows(steps, cycle=cycle))
+
+
+def _is_conference_under_way(read: ReadSnapshot, cycle: str) -> bool:
     if "conference-convened" not in reached_milestones(read, cycle):
         return False
     is_meeting = any(row["state"] != "closed" for row in read.rows(conferences, cycle=cycle))

@@ -19,9 +19,11 @@ from services.portal.core.forms.record_source import (
 )
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import (
+    ConferenceConvened,
     CouncilVoted,
     CountRecorded,
     DossierAppraised,
+    OfficerCarriedOver,
     QuotaSet,
     SlipsIssued,
     VoteCast,
@@ -101,6 +103,11 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     if isinstance(task.offer.data, MembershipStarted):
         # A default of today would exempt a unit that is entered late from the deadlines that it missed.
         del data["valid_from"]
+    if isinstance(task.offer.data, OfficerCarriedOver):
+        # The sample names an arbitrary member, which would take the seat without an election.
+        del data["unit"]
+    if isinstance(task.offer.data, ConferenceConvened):
+        del data["starts"]
     if isinstance(task.offer.data, QuotaSet):
         data["quota"] = ballots.quota(
             ledger.ballots, task.offer.subject, task.offer.data.title, ledger.clock

@@ -5,9 +5,11 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.reporting.seasons import read_seasons
+from services.portal.core.desk.elections import is_election_ahead
+from services.reporting.seasons import conference_season, read_seasons
 from services.units import queries as units
 from thidua.clock import local_day
+from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -16,8 +18,10 @@ from thidua.contracts._subject import parse_subject
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
+    from services.portal.core.ledger.ledger import Ledger
     from services.reporting.seasons import Seasons
 
+CONFERENCE_OPENINGS: Final = (b.ConferenceConvened, b.ConferenceOpened)
 _YEAR_END: Final = (
     u.ReportSubmittedV3,
     p.TargetResultReportedV2,
@@ -37,6 +41,7 @@ class EarlyNotice(NamedTuple):
     unfinished: str | None = None
     is_ranked: bool = False
     """Whether that year's scoring is closed, so that it takes no report or score."""
+    is_conference: bool = False
 
 
 def first_day_of(task: Task, seasons: Seasons) -> date:
@@ -57,6 +62,8 @@ def early_notice(request: DeskRequest, task: Task) -> EarlyNotice | None:
     cycle = task.offer.subject
     if task.original or not parse_subject(cycle).is_cycle:
         return None
+    if isinstance(task.offer.data, CONFERENCE_OPENINGS):
+        return early_conference_notice(request, request.ledger, cycle)
     return _notice(request, cycle, first_day_of(task, read_seasons(request.read, cycle)))
 
 
@@ -64,6 +71,8 @@ def early_notice_of_tab(
     request: DeskRequest, cycle: str, tab: str, page: str
 ) -> EarlyNotice | None:
     """Return the notice for a tab, or for its short *page*, if the season of nothing there has begun."""
+    if tab == "hoi-nghi":
+        return early_conference_notice(request, request.ledger, cycle)
     if tab not in {"bao-cao", "diem"} or not request.ledger.frame(cycle).opened:
         return None
     seasons = read_seasons(request.read, cycle)
@@ -74,6 +83,22 @@ def early_notice_of_tab(
         if not page:
             first_day = min(first_day, *interim.values())
     return _notice(request, cycle, first_day)
+
+
+def early_conference_notice(request: DeskRequest, ledger: Ledger, cycle: str) -> EarlyNotice | None:
+    """Return the notice for a closing conference before its season. *ledger* may include the events of a draft."""
+    if not ledger.frame(cycle).opened or units.is_scoring_closed(ledger.units, cycle):
+        return None
+    notice = _notice(request, cycle, conference_season(request.read, cycle))
+    if notice is None:
+        return None
+    seats = request.ledger.seats(cycle, local_day(request.now))
+    has_chair = any(seat.office == "chair" and seat.is_held for seat in seats)
+    is_vacant = request.ledger.frame(cycle).opened and not has_chair
+    if is_vacant and not is_election_ahead(ledger, request.read, cycle, "chair"):
+        # Such a year meets in order to elect its chair.
+        return None
+    return notice._replace(is_conference=True)
 
 
 def _notice(request: DeskRequest, cycle: str, first_day: date) -> EarlyNotice | None:

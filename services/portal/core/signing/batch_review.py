@@ -14,6 +14,7 @@ from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
 from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.salary_warnings import salary_warnings
+from services.portal.core.signing.timing_warnings import timing_warnings
 from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant, local_day
 from thidua.contracts import CONTRACTS
@@ -92,6 +93,7 @@ def render_batch_review(
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
         salary_warnings=list(salary_warnings(request, plan.ledger, envelopes)),
+        untimely=timing_warnings(request, plan.ledger, envelopes),
         rule_changes=changes_since_last_year(request, plan.ledger, envelopes),
         **context,
     )

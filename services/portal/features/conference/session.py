@@ -6,6 +6,7 @@ from datetime import datetime, time, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots import queries as ballots
+from services.portal.core.desk.task_seasons import early_conference_notice
 from services.portal.core.workspace.cells import Cell, is_row_filled
 from services.portal.core.workspace.editor import AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
@@ -66,7 +67,10 @@ class Session:
             "hoi-nghi/dia-diem", "line", t("Địa điểm", "Place"), place, lock, recorded_item=old
         )
         self._held_on = self.day.value if self.day.value and self.day.value <= year.today else None
-        self.is_new = old is None and self._is_over(year.request.now)
+        early = early_conference_notice(year.request, year.ledger, year.cycle)
+        self.is_early = old is None and early is not None
+        """Whether nobody has convened the conference, and its season has not begun."""
+        self.is_new = old is None and not self.is_early and self._is_over(year.request.now)
         """Whether the draft enters a conference that has taken place and is not in the log yet."""
         if self.day.value is not None:
             self._add_meeting_cells(year)

@@ -115,10 +115,12 @@ def _links(year: YearEditor, session: Session) -> list[Link]:
     screen = Link(
         year.t("Màn hình hội nghị", "Conference screen"), year.desk_url(f"hoi-nghi/{year.cycle}")
     )
-    return [
-        *([_minutes(year, session)] if session.opened else []),
-        *([screen] if year.request.code and year.unedited.frame.opened else []),
-    ]
+    links = []
+    if session.opened:
+        links.append(_minutes(year, session))
+    if year.request.code and year.unedited.frame.opened and not session.is_early:
+        links.append(screen)
+    return links
 
 
 def _undated_table(year: YearEditor, session: Session) -> Table:

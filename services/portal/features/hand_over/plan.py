@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 from pydantic import ValidationError
 
-from services.portal.core.desk.elections import election_warnings
 from services.portal.core.workspace.cells import YES
 from services.portal.features.officers.hand_over import HandOver
 from services.portal.features.rulebook.set_up import SetUp, SetUpCells, seat_key
@@ -55,12 +54,6 @@ class HandOverPlan:
     @property
     def is_complete(self) -> bool:
         return self.year.require(*self.planner.questions.values()) and not self.year.invalid_cells
-
-    @property
-    def warnings(self) -> list[str]:
-        envelopes = (event.envelope for event in self.batch.events)
-        replaced = election_warnings(self.year.request, self.year.ledger, envelopes)
-        return [*self.planner.warnings, *replaced]
 
     def _set_up(self) -> SetUp:
         # The rulebook is the new chair's act, and nobody's role is carried over unasked.

@@ -84,7 +84,7 @@ class _HandOverPages(DeskPages):
                     script="hand_over_review",
                     cycle=cycle,
                     form=plan,
-                    signing_warnings=plan.warnings,
+                    signing_warnings=plan.planner.warnings,
                 )
             response = self.render_page(
                 "hand_over.html",

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.core.desk.blocked_tasks import BlockedTask, blocked_tasks
 from services.portal.core.desk.display_names import DisplayNames, task_title
 from services.portal.core.desk.task_cells import find_cell, task_path
-from services.portal.core.desk.task_seasons import first_day_of
+from services.portal.core.desk.task_seasons import early_conference_notice, first_day_of
 from services.portal.core.desk.tasks import sort_by_urgency
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.dossiers.unit_files import unit_files
@@ -496,6 +496,11 @@ class CycleView:
         """Whether a conference is under way in this year."""
         read = self.request.read
         return any(item.state != "closed" for item in list_conferences(read, self.cycle))
+
+    @property
+    def is_conference_in_season(self) -> bool:
+        """Whether the time for the year's closing conference has come."""
+        return early_conference_notice(self.request, self.request.ledger, self.cycle) is None
 
     @property
     def convened_conferences(self) -> list[Conference]:

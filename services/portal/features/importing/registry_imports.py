@@ -249,8 +249,8 @@ def _officer_drafts(
             )
     if drafts:
         account.note(
-            f"Cụm trưởng, Cụm phó sẽ được điền sẵn khi bạn mở năm {kind.name(year)} trên máy này.",
-            f"The chair and the deputy will be filled in when you open {kind.span(year)} on this computer.",
+            f"Cụm trưởng, Cụm phó sẽ được điền sẵn khi bạn mở năm {kind.name(year)} trên máy này, trừ khi hội nghị năm trước còn phải bầu.",
+            f"The chair and the deputy will be filled in when you open {kind.span(year)} on this computer, unless last year's conference has yet to elect them.",
         )
     return drafts
 

@@ -127,7 +127,7 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
         if suggests_former and is_free and earlier in names:
             suggested = earlier
         imported = year.draft.get(SUGGESTION_PREFIX + key)
-        if imported and basis.is_starting and not held and imported.typed in names:
+        if imported and basis.is_starting and is_free and imported.typed in names:
             suggested = imported.typed
         label = t("Cụm trưởng", "Chair") if office == "chair" else t("Cụm phó", "Deputy")
         holder = year.cell(

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Final
 from fastapi import Response
 
 from services.portal.core.desk.display_names import task_title
-from services.portal.core.desk.elections import election_warnings
 from services.portal.core.desk.form_validation import (
     CORRECTION,
     input_field_specs,
@@ -41,6 +40,7 @@ from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
 from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.salary_warnings import salary_warnings
+from services.portal.core.signing.timing_warnings import timing_warnings
 from services.portal.features.reports.late_penalties import late_penalties
 from services.portal.features.reports.review_warnings import report_warnings
 from services.portal.features.scoring.closing_preview import last_ranking
@@ -166,6 +166,7 @@ def render_review(
             (item, task_title(item, desk_request.display_names(item)))
             for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
         ],
+        untimely=timing_warnings(desk_request, tried.ledger, [envelope]),
         rule_changes=changes_since_last_year(desk_request, tried.ledger, [envelope]),
         doubts=[
             *first_year_warnings(desk_request, [event.envelope()]),
@@ -174,7 +175,6 @@ def render_review(
             ),
             *salary_warnings(desk_request, tried.ledger, [envelope]),
             *report_warnings(desk_request, pages.live, tried.ledger, [envelope]),
-            *election_warnings(desk_request, tried.ledger, [envelope]),
             *signing_warnings(
                 event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
             ),

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from fastapi.responses import JSONResponse
 
-from services.portal.core.desk.elections import election_warnings
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
+from services.portal.core.signing.timing_warnings import timing_warnings
 from services.portal.core.workspace.cells import Table
 from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
 from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY
@@ -37,7 +37,7 @@ class _Review:
         notes += exemption_warnings(year.formatter, year.request.ledger, year.ledger, year.cycle)
         envelopes = [event.envelope for event in planned.planner.batch.events]
         notes += report_warnings(year.request, year.live, year.ledger, envelopes)
-        notes += election_warnings(year.request, year.ledger, envelopes)
+        self.untimely = timing_warnings(year.request, year.ledger, envelopes)
         moved = [cell for cell in year.cells.values() if cell.changes_with_source]
         self.consequences = [
             *(
@@ -134,6 +134,7 @@ def short_review(planned: PlannedYear, tables: list[Table]) -> ShortReview:
         review.consequences
         or review.effects
         or review.warnings
+        or review.untimely
         or any(cell.key not in shown for cell in year.changed_cells)
         or any(
             [*find_personal_data_in_text(cell.text)]
@@ -182,6 +183,7 @@ def _fingerprint(planned: PlannedYear, review: _Review) -> str:
         [(cell.key, text) for cell, text in planner.assumptions],
         review.consequences,
         review.warnings,
+        review.untimely,
         is_ticked(year, FILED_RIGHT_KEY),
         [
             [*find_personal_data_in_text(cell.text)]

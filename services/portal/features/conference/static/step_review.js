@@ -1,17 +1,22 @@
-/** The dialog that names a count's winners before it is signed. */
+/** The dialog that names a count's winners, or gives a step's warnings, before it is signed. */
 
 const dialog = document.getElementById("count-review");
 let onConfirmed = null;
 
 function fill(id, lines) {
   const items = lines.map((textContent) => Object.assign(document.createElement("li"), { textContent }));
-  document.getElementById(id).replaceChildren(...items);
+  const list = document.getElementById(id);
+  list.replaceChildren(...items);
+  list.hidden = items.length === 0;
 }
 
 /** Show a review, and call `confirmed` if the visitor chooses to sign. */
-export function showReview({ title, outcome, figures }, confirmed) {
+export function showReview({ title, outcome, figures, warnings = [] }, confirmed) {
   onConfirmed = confirmed;
   dialog.querySelector("h2 span").textContent = title;
+  const kind = outcome.length > 0 ? "count" : "warning";
+  for (const part of dialog.querySelectorAll("[data-review]")) part.hidden = part.dataset.review !== kind;
+  fill("review-warnings", warnings);
   fill("review-outcome", outcome);
   fill("review-figures", figures);
   dialog.showModal();

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.request_context import ROOT
+from services.portal.core.desk.task_seasons import early_conference_notice
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.step import Step
 from services.reporting.projections.scoring.ranking import find_ranking
@@ -70,8 +71,10 @@ def opening_step(screen: Screen, title: str) -> Step:
     now = screen.request.now.astimezone(LOCAL).replace(second=0, microsecond=0)
     fields = []
     facts = []
+    early = early_conference_notice(screen.request, screen.request.ledger, screen.year.cycle)
     if screen.state.conference is None:
-        place = screen.cell("place", "line", t("Địa điểm", "Place"), screen.name(screen.code))
+        usual = None if early else screen.name(screen.code)
+        place = screen.cell("place", "line", t("Địa điểm", "Place"), usual)
         fields.append(place)
         facts.append(
             screen.act(b.ConferenceConvened, place, conference=name, starts=now, place=place.value)
@@ -96,6 +99,7 @@ def opening_step(screen: Screen, title: str) -> Step:
         legend=t("Điểm danh", "Attendance"),
         button=t("Ký và khai mạc", "Sign and open"),
         facts=[*facts, attendance],
+        early=early,
     )
 
 

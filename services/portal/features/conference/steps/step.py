@@ -11,6 +11,7 @@ from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser
+from services.portal.core.signing.timing_warnings import timing_warnings
 from services.portal.core.workspace.cells import NO_OPTIONS
 from services.portal.core.workspace.editor import YearEditor
 from services.portal.core.workspace.facts import Fact
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.task_seasons import EarlyNotice
     from services.portal.core.desk.tasks import Task
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.workspace.cells import Cell, Kind
@@ -87,6 +89,7 @@ class Step:
     facts: Sequence[Fact | Fault] = ()
     review: Callable[[], Review] | None = None
     """Builds, once the ``facts`` are planned, what the visitor has to confirm before they are signed."""
+    early: EarlyNotice | None = None
     is_next_year: bool = False
     not_before: datetime | None = None
     link: Link | None = None
@@ -228,6 +231,8 @@ def plan_step(screen: Screen, step: Step | None) -> dict[str, Any]:
     answer: dict[str, Any] = {"events": envelopes_for_browser(planner.batch)}
     if step.review:
         answer["review"] = step.review()._asdict()
+    if warnings := timing_warnings(screen.request, year.ledger, answer["events"]):
+        answer.setdefault("review", Review(step.title, [], [])._asdict())["warnings"] = warnings
     return answer
 
 
