@@ -77,7 +77,6 @@ __all__ = [
     "commendation_titles",
     "earliest_closing",
     "end_of_wait",
-    "has_cluster_reported",
     "has_results",
     "has_stated_typing_error",
     "has_unclosed_conference",
@@ -147,10 +146,6 @@ def quota(state: State, subject: str, title: str, now: datetime) -> int | None:
 
 def has_unclosed_conference(state: State, subject: str) -> bool:
     return any(one.state != "closed" for one in unwrap(state).cycle(subject).conferences.values())
-
-
-def has_cluster_reported(state: State, subject: str) -> bool:
-    return unwrap(state).cycle(subject).reported is not None
 
 
 def has_results(state: State, subject: str) -> bool:

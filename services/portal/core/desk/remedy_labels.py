@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from services.portal.core.desk.tasks import Task
-from thidua.contracts.ballots import BallotOpened
+from thidua.contracts.ballots import BallotOpened, TieDecided, TitleAgreed
 from thidua.contracts.remedies import Bilingual
 from thidua.contracts.units import CycleClosed, ScoringClosed
 from thidua.contracts.withdrawal import Withdrawal
@@ -16,6 +16,8 @@ FINAL_RESULTS: Final = {
     CycleClosed.word(): Bilingual("Mở lại năm thi đua", "Reopen the year"),
     ScoringClosed.word(): Bilingual("Mở lại việc chấm điểm", "Reopen scoring"),
     BallotOpened.word(): Bilingual("Hủy cuộc bỏ phiếu", "Annul the ballot"),
+    TieDecided.word(): Bilingual("Hủy quyết định khi bằng phiếu", "Annul the tie's decision"),
+    TitleAgreed.word(): Bilingual("Hủy kết quả đã thống nhất", "Annul the agreed result"),
 }
 """The event types that lead to final results, with the usual name of their withdrawal."""
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from urllib.parse import quote
 
-from services.ballots import queries as ballots
 from services.portal.core.field_names import dumped_event_field
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -113,14 +112,14 @@ def _has_row(ledger: Ledger, cycle: str, fields: Mapping[str, Any]) -> bool:
     )
 
 
-def _needs_form(ledger: Ledger, task: Task) -> bool:
+def _needs_form(task: Task) -> bool:
     """Return whether a unit's task depends, in its tab, on cells that may be another office's."""
     if task.represented:
         return False
     match task.offer.data:
         case b.DossierSubmitted():
-            # The dossier's cell copies the cluster's submission.
-            return not ballots.has_cluster_reported(ledger.ballots, task.scope)
+            # The dossier's cell copies the cluster's submission, and the form takes the unit's own papers.
+            return True
         case b.RankingApproved(conference=None):
             # The cell is the approval at a conference, by the unit that presides.
             return True
@@ -131,7 +130,7 @@ def _needs_form(ledger: Ledger, task: Task) -> bool:
 def task_path(ledger: Ledger, task: Task) -> str:
     """Return the address, below the signer's desk, at which a task is done: its short page, its cell, or else its form."""
     cell = find_cell(ledger, task.offer)
-    if cell is None or _needs_form(ledger, task):
+    if cell is None or _needs_form(task):
         return task.name
     if cell.page and task.source == f"/units/{dict(task.offer.data)['unit']}":
         return f"nam/{task.scope}/{cell.tab}?{TASK_PARAMETER}={quote(cell.page)}"

@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.workspace.cells import Cell, is_row_filled, stored_file
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
+from services.portal.features.conference.conference import members_without_keys
 from services.reporting.filed_papers import outdated_results_and_papers
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
 from thidua.words.codes import Word
+from thidua.words.fields import PAPERS
 from thidua.words.terms import BLOCK, CLUSTER
 
 if TYPE_CHECKING:
@@ -21,6 +23,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
 
 _SUBMISSION: Final = "to-trinh"
+_ACHIEVEMENTS: Final = "bao-cao-thanh-tich"
 _COVER_NAME: Final = "Tờ trình chung"
 _SAME_FILE: Final = Word(
     "Đây là tệp đã gửi trước khi nội dung thay đổi. Hãy tải dự thảo mới, ký lại và đính kèm tệp đó.",
@@ -50,8 +53,8 @@ class Submission:
     def __init__(self, year: YearEditor, state: YearEndState) -> None:
         t, old = year.t, year.recorded.find(b.ClusterReportSubmitted)
         label = t(
-            "Tờ trình đã ký (bản chụp, hoặc tệp Word vừa tải)",
-            "The signed submission (a scan, or the downloaded Word file)",
+            "Tờ trình đã ký, kèm báo cáo tổng kết (trong một tệp)",
+            "The signed submission, with the cluster's report (in one file)",
         )
         recorded, lock = stored_file(old and old.data.document), year.lock_reason(OFFICER, old)
         self.file = file = year.cell(
@@ -81,6 +84,21 @@ class Submission:
     @property
     def is_sent(self) -> bool:
         return is_row_filled(self.day, self.file)
+
+    def warnings(self, year: YearEditor) -> Iterator[str]:
+        """Say what a newly chosen file stands for. The log has one file for the submission and the cluster's report."""
+        if not (self.file.is_changed and self.file.value):
+            return
+        if self.file.recorded_item:
+            yield year.t(
+                "Tệp vừa chọn sẽ thay tờ trình và báo cáo mà Cụm đã gửi. Nếu đây là giấy tờ của một đơn vị, hãy bỏ thay đổi này và đính kèm vào hồ sơ của đơn vị đó.",
+                "This file replaces the submission and report that the cluster has sent. If it is a unit's paper, discard this change and attach it to that unit's dossier.",
+            )
+        else:
+            yield year.t(
+                "Sau khi ký, việc gửi báo cáo của Cụm được coi là đã xong. Chỉ ký nếu tệp tờ trình có kèm báo cáo tổng kết, hoặc báo cáo đã được gửi riêng.",
+                "Once you sign, the cluster's report counts as sent. Sign only if the submission's file includes that report, or if it was sent separately.",
+            )
 
     def facts(self) -> Iterator[Fact | Fault]:
         file, day = self.file, self.day
@@ -144,7 +162,7 @@ class Minutes:
 
 class Dossier:
     """
-    A proposed unit's dossier. Sending the submission suggests that it went along, with the same date and file.
+    A proposed unit's dossier. If the unit has no key, sending the submission suggests that it went along.
 
     Such a dossier is removed with the submission, and any dossier with the unit's last proposal.
     """
@@ -164,8 +182,13 @@ class Dossier:
             )
         label = f"{name}: {t('đã gửi hồ sơ', 'dossier sent')}"
         if self.titles or old is None:
+            # A unit that can sign keeps the task of sending its own papers.
+            is_on_paper = unit in members_without_keys(year.ledger, year.frame.authority, [unit])
             is_suggested = (
-                submission.day.recorded_item is None and submission.file.is_changed and not old
+                is_on_paper
+                and submission.day.recorded_item is None
+                and submission.file.is_changed
+                and not old
             )
             self.sent = year.cell(
                 f"{key}/da-gui",
@@ -180,6 +203,8 @@ class Dossier:
             self.sent = year.orphaned_cell(f"{key}/da-gui", "yes", label, True, lock, old)
         self._documents = {item.kind: item for item in old.data.documents} if old else {}
         self._names = {paper.kind: paper.name_vi for paper in state.required_documents(self.titles)}
+        if not self._names:
+            self._names = {_ACHIEVEMENTS: PAPERS[_ACHIEVEMENTS].vi}
         self.files = {
             kind: year.cell(
                 f"{key}/tep-{kind}",

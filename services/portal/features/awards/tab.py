@@ -139,7 +139,10 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         minutes_cells.append(minutes.file)
         yield Part("minutes", minutes.facts)
     yield Part(
-        "submission", submission.facts, lambda: [_submission_table(year, submission, minutes_cells)]
+        "submission",
+        submission.facts,
+        lambda: [_submission_table(year, submission, minutes_cells)],
+        partial(submission.warnings, year),
     )
     units = dict.fromkeys((*state.proposals, *state.units_with_dossier))
     dossiers = {unit: Dossier(year, state, unit, submission) for unit in units}
@@ -192,15 +195,19 @@ def _submission_table(year: YearEditor, submission: Submission, minutes: list[Ce
         if year.request.code
         else f"/nam/{year.cycle}/van-ban/to-trinh.docx",
     )
+    report = t("Dự thảo báo cáo tổng kết", "Draft of the cluster's report")
+    links = [(report, year.public_url("van-ban/bao-cao-tong-ket/ca-nam"))]
+    if is_drafted:
+        links.append(link)
     note = t(
         "Ký kết quả hội nghị trước thì có dự thảo tờ trình soạn sẵn.",
         "Sign the conference first to get a drafted submission.",
     )
     return fields(
-        t("Tờ trình của Cụm", "The cluster's submission"),
+        t("Tờ trình của Cụm và báo cáo tổng kết", "The cluster's submission and report"),
         *(file, submission.day, *minutes),
         note="" if is_drafted or not _state(year).proposals else note,
-        links=[link] if is_drafted else [],
+        links=links,
     )
 
 

@@ -18,6 +18,7 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import request_address
 from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.core.workspace.draft import Change, Draft
+from services.portal.features.conference.announced_results import announced_results
 from services.portal.features.conference.conference import (
     counting_board_successors,
     group_by_step,
@@ -222,6 +223,7 @@ class _ConferencePage(DeskPages):
             lists_voters=follows_all or not hall.changes.are_votes_shared,
             for_all=hall.render_once,
             latest_result=lambda: latest_result_position(request.read, cycle=cycle),
+            announced_results=lambda: announced_results(screen.year, view),
             join=join,
             site_address=site,
             holds_authority_key=bool(held_authority_kid(screen.year.registry)),

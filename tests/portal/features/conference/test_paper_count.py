@@ -4,6 +4,7 @@ from io import BytesIO
 from zipfile import ZipFile
 
 import pytest
+from lxml import html
 
 from tests.portal.features.conference.hall import ONE_FLAG, part, plan, ranked_cluster, take
 from tests.portal.features.workspace.office import CYCLE, text_of
@@ -67,3 +68,20 @@ async def test_an_annulled_count_is_marked_and_filed_in_no_dossier(authority, ch
     minutes = text_of((await get("van-ban/bien-ban-hoi-nghi/hoi-nghi-1")).text)
     assert "đã hủy kết quả công bố trước đó. Lý do: Gõ nhầm." in minutes
     assert minutes.count("Hội nghị bỏ phiếu kín") == 1
+
+
+async def test_an_agreed_title_is_offered_for_annulment_before_the_earlier_ballot(authority, chair):
+    async def page(address):
+        return html.fromstring((await authority.client.get(address)).text)
+
+    await take(chair, count(BB=4, CC=1), PAPER)
+    agreed = (await take(chair, {"unit/CC": "yes"}))["title-agreed"]
+    assert "hủy kết quả đã thống nhất “Bằng khen" in await part(chair, "annulment")
+    desk = f"/ban-lam-viec/{authority.code}"
+    latest, _ = (await page(f"{desk}/hoi-nghi/{CYCLE}")).xpath("//*[@id='annulment']//a/@href")
+    for address in (latest, f"{desk}/sua-sai?nam={CYCLE}"):
+        assert (await page(address)).xpath("//a[contains(., 'Hủy kết quả đã thống nhất')]")
+
+    data = {"event": "title-agreed", "item": {"ballot": agreed["ballot"]}, "reason": "Gõ nhầm"}
+    authority.send([{"type": b.BallotEventWithdrawn.TYPE, "subject": CYCLE, "data": data}])
+    assert "Bằng khen" not in await part(authority, "annulment")
