@@ -88,6 +88,8 @@ class Cell:
     """The suggested text, if the user cleared it or put the recorded one back."""
     needs_event: bool = True
     """False if its value takes effect although no fact lists it, as a template's does through what it suggests."""
+    is_prose: bool = False
+    """Whether a ``line`` holds sentences, so that pasted paragraphs stay in it, as they do in any ``text``."""
     is_wide_only: bool = False
     is_copy: bool = False
     """Whether it takes the value of another cell, its source, while it is blank. The other fields are for copies."""

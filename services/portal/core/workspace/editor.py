@@ -331,6 +331,7 @@ class YearEditor:
         is_required: bool = False,
         is_assumed: bool = False,
         needs_event: bool = True,
+        is_prose: bool = False,
     ) -> Cell:
         """
         Return the cell *key*, whose value in the log is *recorded*, with the draft's change if there is one.
@@ -354,6 +355,7 @@ class YearEditor:
             lock_reason=lock_reason,
             recorded_item=recorded_item,
             needs_event=needs_event,
+            is_prose=is_prose,
         )
         self._state.errors.pop(key, None)
         change = self.draft.get(key)
@@ -400,6 +402,7 @@ class YearEditor:
         recorded_item: RecordedItem[EventData] | None = None,
         options: Mapping[str, str] = NO_OPTIONS,
         warns_if_locked: bool = True,
+        is_prose: bool = False,
     ) -> Cell:
         """
         Return the cell of a value that is copied from *source* unless somebody set it apart.
@@ -419,6 +422,7 @@ class YearEditor:
         cell = replace(
             cell,
             is_copy=True,
+            is_prose=is_prose,
             source_label=source.label,
             recorded_copy_text=format_value(kind, recorded),
             is_set_apart=is_recorded and own != before,

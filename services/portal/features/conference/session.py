@@ -169,6 +169,7 @@ class Session:
             self.presiding.lock_reason,
             recorded_item=old,
             default=_NO_REASON,
+            is_prose=True,
         )
 
     def _attendance_cells(self, year: YearEditor, members: Sequence[str]) -> dict[str, Cell]:

@@ -355,6 +355,7 @@ class Tie:
             _result_lock(year, session, old),
             recorded_item=old,
             default=usual,
+            is_prose=True,
         )
         self.cells = [*self.chosen.values(), self.reason]
 

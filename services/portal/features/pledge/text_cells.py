@@ -63,6 +63,7 @@ class PledgeText:
             t("Chủ đề", "Theme"),
             draft and draft.theme,
             default=f"Giao ước thi đua năm {name}",
+            is_prose=True,
         )
         self.text = self._cell(
             year,

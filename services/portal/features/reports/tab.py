@@ -81,7 +81,7 @@ class _Report:
         )
         self.summary = year.cell(
             f"{key}/tom-tat",
-            "text" if data and "\n" in (data.summary or "") else "line",
+            "text",
             labels[2],
             data.summary if data and data.summary != PAPER_REPORT_SUMMARY else None,
             lock_reason,

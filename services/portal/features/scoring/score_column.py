@@ -138,7 +138,13 @@ class Sheet:
             if year.unit == unit or key in year.draft:
                 label = _label(year, unit, code, t("thuyết minh", "note"))
                 self.notes[code] = year.cell(
-                    key, "line", label, mark and mark.note, lock, recorded_item=old
+                    key,
+                    "line",
+                    label,
+                    mark and mark.note,
+                    lock,
+                    recorded_item=old,
+                    is_prose=True,
                 )
             if year.unit == unit or f"{_EVIDENCE}/{unit}/{code}" in year.draft:
                 files = mark.evidence if mark else ()
@@ -392,6 +398,7 @@ class Adjustment:
             # A new claim takes the reason that the cluster gave for its points.
             is_assumed=bool(given and not claim and self.claim.value)
             and f"ghi-chu/{key}" not in year.draft,
+            is_prose=True,
         )
         self._reason = replace(self.note, value=self.note.value or usual)
         self._given_reason = year.copied_cell(
@@ -402,6 +409,7 @@ class Adjustment:
             lock,
             self._reason,
             recorded_item=given,
+            is_prose=True,
         )
         when = t("ngày", "date")
         self._claimed_on = year.date_cell(

@@ -374,3 +374,39 @@ def test_a_redrawing_waits_for_the_end_of_a_click(page, desk):
     assert cell(page, "cum-cham/AA/3").count() == 0
     page.mouse.up()
     expect(page.locator("#tep")).to_be_attached()
+
+
+@pytest.mark.parametrize("is_range", [False, True])
+@pytest.mark.parametrize(
+    ("slug", "key", "separator"),
+    [("bao-cao", "bao-cao/yearly/AA/tom-tat", "\n"), ("giao-uoc", "giao-uoc/chu-de", " ")],
+)
+def test_pasted_paragraphs_stay_in_a_cell_for_prose(page, desk, slug, key, separator, is_range):
+    lines = ["Đoàn kết.", "Kỷ cương.", "Sáng tạo."]
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    start(page, desk, slug, SET_UP)
+    cell(page, key).click()
+    if is_range:
+        press(page, "Shift+ArrowDown")
+    page.evaluate("(lines) => navigator.clipboard.writeText(lines.join('\\r\\n'))", lines)
+    press(page, "Control+v")
+    expect(cell(page, key)).to_have_value(separator.join(lines))
+    settle(page)
+    assert draft_in(page) == SET_UP | {key: separator.join(lines)}
+
+
+@pytest.mark.parametrize(
+    ("draft", "listing"), [(SET_UP, "#assumed"), (SET_UP | {"quy-che/ngay": "mai"}, "#wrong")]
+)
+@pytest.mark.usefixtures("allow_errors")
+def test_back_leads_from_a_cell_to_the_review_and_then_to_the_tab(page, desk, draft, listing):
+    start(page, desk, "quy-che", draft)
+    page.get_by_role("button", name="Xem lại và ký").click()
+    page.wait_for_url("**/quy-che?xem-lai")
+    page.locator(f"{listing} a").first.click()
+    page.locator("#tables").wait_for()
+    page.go_back(wait_until="commit")
+    page.locator(listing).wait_for()
+    page.wait_for_load_state()
+    page.go_back()
+    expect(page).to_have_url(desk.url(f"{YEAR}/quy-che"))

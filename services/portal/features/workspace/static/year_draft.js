@@ -7,6 +7,7 @@ import { storeFile } from "./uploading.js";
 import { YearHistory } from "./year_history.js";
 
 const FIELD = "nhap";
+const REVIEW_QUERY = "?xem-lai";
 /** The door's limit on one field of a draft that is handed over, with room for characters that count twice. */
 const FIELD_LENGTH = 30_000;
 
@@ -145,6 +146,19 @@ export class YearDraft {
     for (const [name, value] of [["the", this.year.tab], ...this.fields]) form.append(Object.assign(document.createElement("textarea"), { name, value }));
     document.body.append(form);
     form.submit();
+  }
+
+  /** Give the review, which answers a POST, an address that Back and Reload can open. */
+  rememberReview() {
+    history.replaceState(null, "", `${this.year.address}/${this.year.tab}${REVIEW_QUERY}`);
+  }
+
+  /** Open the review if the tab was loaded from that address. */
+  resumeReview() {
+    if (location.search !== REVIEW_QUERY) return;
+    // The browser may keep this entry, from which Back must not lead forward again.
+    history.replaceState(null, "", location.pathname);
+    this.review();
   }
 
   /** Store the file chosen in `input` and put it in the draft, as `step` if given; return false if no key is open. */

@@ -176,8 +176,15 @@ export class Grid {
     // In their clipboard mode, input methods paste each accented syllable, also into a cell that they have just emptied.
     const isWords = hasCaret(control) && this.active.classList.contains("line") && !/[\t\n]/.test(text) && !holdsCells(event.clipboardData);
     const isTyping = control.localName === "textarea" ? isInText(control) || !holdsCells(event.clipboardData) : isInText(control) && !/[\t\n]./s.test(text);
-    if ((isTyping || isWords) && !this.isRange) return;
+    const isTabular = text.includes("\t") || holdsCells(event.clipboardData);
+    const isProse = hasCaret(control) && this.active.matches(".text, .prose-cell") && !isTabular;
+    if ((isTyping || isWords || isProse) && !this.isRange) return;
     event.preventDefault();
+    if (isProse && text.trim().includes("\n")) {
+      const separator = control.localName === "textarea" ? "\n" : " ";
+      this.write("paste", [[control, text.trim().split(/\r?\n/).join(separator)]], []);
+      return;
+    }
     const [source, { body, top, left, height, width }] = [readRange(event.clipboardData), this.box];
     const size = (selected, copied) => (selected % copied === 0 ? selected : copied);
     const table = [...this.root.querySelectorAll("tbody")].indexOf(body);

@@ -295,6 +295,7 @@ tables.addEventListener("focusin", describe);
 document.addEventListener("keydown", pressShortcut);
 undo.addEventListener("click", () => travel(true));
 redo.addEventListener("click", () => travel(false));
+draft.resumeReview();
 toReview.addEventListener("click", () => draft.review());
 discard.addEventListener("click", () => {
   if (!confirm(t("Bỏ mọi thay đổi chưa ký của năm này, ở tất cả các thẻ?", "Discard all unsigned changes of this year, on every tab?"))) return;
