@@ -10,11 +10,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
+from pydantic import ValidationError
 
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, OutboxFolder, Source, Url, identity
+from thidua.client.validation import faults_in
 from thidua.errors import RejectError
 from thidua.excel.evidence import beside
 from thidua.excel.faults import ExcelMissingError
@@ -123,6 +125,25 @@ def _write_file(path: Path, content: bytes) -> None:
     echo(f"→ {path}", err=True)
 
 
+def _read_sources(sources: list[Path]) -> list[RawEvent]:
+    """Read the files of ``--from``, and name each event of a known type that is invalid, because a form leaves it out."""
+    events = []
+    for path in sources:
+        for event in read_events(path):
+            events.append(event)
+            try:
+                event._parse()
+            except ValidationError as error:
+                fault = faults_in(error)[0]
+                line = event._attributes.line
+                message = both(
+                    f"{path}, dòng {line}: đã bỏ qua {event.type} ({fault.path}: {fault.vi}). Hãy sửa rồi chạy lại.",
+                    f"{path}, line {line}: {event.type} was left out ({fault.path}: {fault.en}). Correct it and run this again.",
+                )
+                echo(message, err=True)
+    return events
+
+
 def _gather_rules(
     kind: Kind, events: list[RawEvent], cycle: str | None, units: list[str] | None
 ) -> Rules:
@@ -151,7 +172,7 @@ def make_template(
     """Create a blank workbook from the cycle's rules."""
     with _report_missing_excel_extra():
         from thidua.excel.template import template  # noqa: PLC0415 - part of thidua[excel]
-    events = [event for path in sources for event in read_events(path)]
+    events = _read_sources(sources)
     _write_file(out, template(_gather_rules(kind, events, cycle, unit)))
 
 
@@ -293,7 +314,7 @@ def export_workbook(
     unit: Units = None,
 ) -> None:
     """Export recorded events to a workbook for editing."""
-    events = [event for path in sources for event in read_events(path)]
+    events = _read_sources(sources)
     rules = _gather_rules(kind, events, cycle, unit)
     wanted = set(unit or ())
     selected = [
@@ -312,7 +333,7 @@ def _make_rules_lookup(sources: list[Path] | None, cycle: str | None) -> RulesOf
     """Return a function that looks up a cycle's rules in the given event files, for workbooks that do not contain them."""
     if not sources:
         return None
-    events = [event for path in sources for event in read_events(path)]
+    events = _read_sources(sources)
     return lambda kind, named_cycle: gather(kind, events, cycle or named_cycle)
 
 

@@ -32,14 +32,15 @@ class Attributes:
 
     day: date | None = field(default=None, compare=False)
     correction: str | None = field(default=None, compare=False)
+    line: int = field(default=0, compare=False)
 
 
-def read_attributes(event: dict[str, Any]) -> Attributes:
+def read_attributes(event: dict[str, Any], line: int) -> Attributes:
     """Return the attributes of an event in a file. One that was written by hand may have no time."""
     day = None
     with suppress(ValueError, OverflowError):
         day = local_day(datetime.fromisoformat(str(event.get("recordedtime") or event.get("time"))))
-    return Attributes(day, event.get("correction"))
+    return Attributes(day, event.get("correction"), line)
 
 
 class ReplayedYear:

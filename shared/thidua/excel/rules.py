@@ -136,14 +136,16 @@ class RawEvent(Value):
 
     def parsed(self) -> EventData | None:
         """Return the event's typed data, or ``None`` if the type is unknown or the data fails validation."""
-        contract = CONTRACTS.get(self.type)
         try:
-            payload = {"data": self.data}
-            return (
-                None if contract is None else upcast(contract.parse(json.dumps(payload).encode()))
-            )
+            return self._parse()
         except ValidationError:
             return None
+
+    def _parse(self) -> EventData | None:
+        contract = CONTRACTS.get(self.type)
+        if contract is None:
+            return None
+        return upcast(contract.parse(json.dumps({"data": self.data}).encode()))
 
 
 def read_events(path: Path) -> list[RawEvent]:
@@ -224,7 +226,7 @@ def _event_from_dict(value: dict[str, Any], number: int, name: object) -> RawEve
         event = RawEvent(type=value["type"], subject=value["subject"], data=value["data"])
     except (KeyError, ValidationError):
         raise EventsFileError(name, number, "type, subject, data") from None
-    event._attributes = read_attributes(value)
+    event._attributes = read_attributes(value, number)
     return event
 
 

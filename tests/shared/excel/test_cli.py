@@ -169,3 +169,18 @@ def test_sending_stops_at_the_first_event_that_is_not_recorded() -> None:
     told = RawEvent(type="t", subject="s", data={})
     results = send_all([told] * 4, Scripted("recorded", "recorded", "refused", "recorded"))
     assert [one.outcome for one in results] == ["recorded", "recorded", "refused"]
+
+
+@pytest.mark.parametrize("command", ["template", "export"])
+def test_each_unreadable_event_of_a_known_type_is_named(tmp_path: Path, command: str) -> None:
+    data = {"cluster": "BGPB", "unit": "XD", "valid_from": "31/01/2020", "basis": "QĐ 1"}
+    kinds = (u.MembershipStarted.TYPE, "other.type.v1", u.MembershipStarted.TYPE)
+    file = tmp_path / "them.jsonl"
+    file.write_text(
+        "\n".join(json.dumps({"type": kind, "subject": "BVHTTDL", "data": data}) for kind in kinds)
+    )
+    done = run(command, "tu-cham", str(tmp_path / "mau.xlsx"), *FROM, "--from", str(file))
+    assert done.exit_code == 0
+    assert [f"dòng {line}" in done.stderr for line in (1, 2, 3)] == [True, False, True]
+    assert "valid_from" in done.stderr
+    assert SCENARIO.name not in done.stderr

@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from services.portal.core.tables.account import BY_USER, CHECKED
 from services.portal.core.tables.answers import IGNORE, digest
-from services.portal.core.tables.cells import Problem, format_number, is_none_mark
+from services.portal.core.tables.cells import CellError, Problem, format_number, is_none_mark
 from services.portal.core.tables.column_splits import split_columns
 from services.portal.core.tables.finding import find_tables
 from services.portal.core.tables.headers import ignored_columns
@@ -111,11 +111,16 @@ _EACH: Final = re.compile(
     r"(\d+(?:[.,]\d\d?)?) ?(?:điểm|đ) ?/|\bmỗi\b\D*(\d+(?:[.,]\d\d?)?) ?điểm", re.IGNORECASE
 )
 _POINTS: Final = re.compile(r"(?<![\d.,])(\d+(?:[.,]\d\d?)?) ?(?:điểm|đ)\b", re.IGNORECASE)
+_FIGURE_OF_POINTS: Final = re.compile(
+    r"(?<![\d.,])(\d[\d.,]*) ?(?:điểm|đ)\b|\bđiểm\b[^\d()]{0,12}(\d[\d.,]*) ?(?:\)|$)",
+    re.IGNORECASE,
+)
 _UP_TO: Final = re.compile(r"\b(?:tối đa|không quá|đến) \d", re.IGNORECASE)
 _OWN_CODE: Final = re.compile(r"(?![IVX]+\b)[^\W\d]{2,}[ .-]?\d")
 """A code such as TC1, as opposed to a number of an outline."""
 _ZERO: Final = Decimal(0)
 _ROWS: Final = "cac-dong"
+_CEILING: Final = "toi-da"
 CORRECT_A_PART: Final = Word(
     "Nếu số sai là điểm của một tiêu chí, hãy bấm vào ô của tiêu chí đó để sửa, thay vì sửa ô này.",
     "If the wrong figure is a criterion's, press its cell and correct that instead.",
@@ -186,6 +191,7 @@ class _CriteriaReader:
         """Whether a question about a criterion makes the sums meaningless."""
 
     def read(self) -> ParsedCriteria:
+        self._ask_about_numbers()
         self._remove_bonus_and_penalties(self._root, 1)
         self._account.use(*(self._source[node].points_cell for node in self._walk(self._root)))
         self._read_bonus_column()
@@ -210,6 +216,21 @@ class _CriteriaReader:
     def _ask(self, problem: Problem) -> None:
         self._is_doubtful = True
         self._account.ask(problem)
+
+    def _ask_about_numbers(self) -> None:
+        """Ask once about the row numbers that give their rows no place in the outline."""
+        cells = [item.number_cell for item in self._source.items if item.has_unknown_number]
+        numbers = dict.fromkeys(f"“{quoted(cell.single_line_text)}”" for cell in cells)
+        listed = shorten(", ".join(numbers), _MAX_NAME, placeholder="…")
+        for cell in cells:
+            problem = cell.problem(
+                f"Chưa đọc được số thứ tự {listed}. Hãy bấm vào ô và đánh số như I, 1.2 hoặc a). Dòng không có số được xếp vào mục có số ở trên, nếu có.",
+                f"The row number {listed} is not recognised. Press its cell and number it like I, 1.2 or a). A row without a number belongs to any numbered row above it.",
+            )
+            if not self._account.confirm(
+                problem, "Coi như không có số", "Read it without a number", is_safe=False
+            ):
+                self._is_doubtful = True
 
     def _remove_bonus_and_penalties(self, parent: Node, depth: int) -> None:
         """Remove the sections for bonus and penalty points, which are awarded separately and not self-assessed."""
@@ -441,6 +462,10 @@ class _CriteriaReader:
         if item.fault:
             self._ask(item.fault)
         bonus = sum(self._bonus_parts.get(other, _ZERO) for other in node.walk())
+        if self._children[node] and maximum in {None, below} and not item.points_in_name:
+            stated = _points_in(item.name_cell)
+            if stated and {below, below + bonus}.isdisjoint(stated):
+                return self._ask_about_unused_points(node, max(stated), below)
         if maximum is None or (bonus and below and maximum == below + bonus):
             return below
         if item.points_in_name:
@@ -462,6 +487,20 @@ class _CriteriaReader:
                 self._capped.append(node)
         return maximum
 
+    def _ask_about_unused_points(self, node: Node, stated: Decimal, below: Decimal) -> Decimal:
+        """Return the maximum of a heading whose wording has other points than its rows."""
+        if self._is_doubtful:
+            return below
+        options = {_ROWS: _take_rows(below)}
+        if stated < below:
+            options[_CEILING] = _take_ceiling(stated)
+        problem = _wrong_sum(self._source[node].name_cell, stated, below)
+        answer = self._account.ask(problem, options, guess="")
+        if answer == _CEILING:
+            self._capped.append(node)
+            return stated
+        return below
+
     def _takes_rows(self, node: Node, stated: Decimal, below: Decimal) -> bool:
         """Ask about a heading that differs from the sum of its rows, unless its own words make it their ceiling."""
         item, options = self._source[node], {_ROWS: _take_rows(below)}
@@ -474,7 +513,7 @@ class _CriteriaReader:
                     f"The rows of “{quoted(item.name)}” add up to {below.normalize():f}, but {en}.",
                 )
                 return False
-            options["toi-da"] = Word(f"Mục này {vi}", f"They {en}")
+            options[_CEILING] = _take_ceiling(stated)
         if self._is_doubtful:
             return False
         problem = _wrong_sum(item.points_cell, stated, below)
@@ -702,6 +741,22 @@ def _take_rows(points: Decimal) -> Word:
         f"Lấy tổng các dòng: {format_number(points)} điểm",
         f"Use the rows' sum of {points.normalize():f} points",
     )
+
+
+def _take_ceiling(points: Decimal) -> Word:
+    return Word(
+        f"Mục này chỉ tính tối đa {format_number(points)} điểm",
+        f"They count up to {points.normalize():f} points",
+    )
+
+
+def _points_in(cell: Cell) -> list[Decimal]:
+    """Return the figures beside the word for points in a cell, whatever its wording."""
+    found = []
+    for before, after in _FIGURE_OF_POINTS.findall(cell.single_line_text):
+        with suppress(CellError):
+            found.append(cell._replace(text=before or after).parse_number())
+    return [points for points in found if points]
 
 
 def _wrong_sum(cell: Cell, stated: Decimal, actual: Decimal) -> Problem:

@@ -164,6 +164,7 @@ class Item:
     is_cap: bool = False
     points_in_name: Decimal | None = None
     """The points that the name gives, if they differ from those in the cell."""
+    has_unknown_number: bool = False
     guidance: list[str] = field(default_factory=list)
     extras: dict[ColumnSpec, Cell] = field(default_factory=dict)
     """The cells that it has in the columns ``BONUS`` and ``MINUS``."""
@@ -453,6 +454,7 @@ class CriteriaOutline:
             text, needs_points="".join(parts).isalnum() and not points.text
         )
         item = Item(line, name, number, points, row, guidance=details)
+        item.has_unknown_number = bool(written and name.text and not parts)
         _read_maximum(item)
         item.kind = _kind_of_line(item.name, parts, row)
         if self.items and row and not points.text and _is_cap_on_rules(line, parts, row):

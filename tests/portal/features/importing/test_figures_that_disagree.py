@@ -7,6 +7,7 @@ import random
 import pytest
 
 from tests.portal.features.importing.known_files import CRITERIA, scores, units
+from tests.portal.features.importing.reading import answered, exactly
 from tests.portal.support.imports import choices, read_criteria, read_scores, reviewed
 from tests.portal.support.table_files import pasted, rows_of
 from tests.support.seeds import seeds
@@ -101,3 +102,24 @@ def test_only_its_own_words_make_a_heading_a_ceiling():
     total = "\n|Tổng cộng|80"
     assert choices(review_of(read_criteria, SECTION.format(50) + total))
     assert not review_of(read_criteria, SECTION.format("Tối đa 50") + total).doubts
+
+
+@pytest.mark.parametrize("cell", ["", "65"])
+@pytest.mark.parametrize("words", ["(Tổng điểm tối đa {} điểm)", "gồm {}đ", "(Số điểm: {})"])
+def test_unused_points_in_a_heading_need_a_choice_if_the_rows_differ(words, cell):
+    def file(points):
+        source = SECTION.format(cell).replace("Nhiệm vụ", f"Nhiệm vụ {words.format(points)}")
+        return pasted(rows_of(source))
+
+    assert exactly(read_criteria, file(65)).total == 95
+    assert answered(read_criteria, file(60), "toi-da").total == 90
+    assert answered(read_criteria, file(60), "cac-dong").total == 95
+    assert answered(read_criteria, file(70), "cac-dong").total == 95
+
+
+@pytest.mark.parametrize("number", ["ê", "ư)", "②"])
+def test_an_unknown_row_number_is_asked_about_and_no_sum_is_blamed(number):
+    source = f"TT|Nội dung|Điểm chuẩn\na|Thu|10\nb|Chi|10\n{number}|Khác|10\n|Tổng cộng|30"
+    [doubt] = review_of(read_criteria, source).doubts.values()
+    assert f"“{number}”" in doubt.problem.vi
+    assert not doubt.guess
