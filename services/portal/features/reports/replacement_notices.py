@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.desk.submissions import submissions_at_positions
 from services.portal.core.rendering.elements import link
 from services.portal.core.rendering.fragments import element, join, separated
 from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.reports.replacements import doubtful_replacements
+from services.reporting.projections.reports.replacements import (
+    doubtful_replacements,
+    late_withdrawals,
+)
 from services.reporting.projections.reports.report_queries import find_sent_report
 from services.units import queries as units
 from thidua.contracts import pledges as p
@@ -23,13 +26,19 @@ if TYPE_CHECKING:
     from services.portal.core.desk.submissions import Submission
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.fragments import Fragment
+    from services.reporting.projections.log.corrections import Removal
     from services.reporting.projections.reports.replacements import DoubtfulReplacement
+
+_WRONG_CLOCK: Final = (
+    "Cũng có thể đồng hồ của một máy bị sai; hãy đối chiếu nội dung trước khi sửa.",
+    "A wrong clock on one device can also cause this, so compare the contents first.",
+)
 
 
 def replacement_notices(
     request: DeskRequest, live: LiveLedger, cycle: str, unit: str | None = None
 ) -> Iterator[Fragment]:
-    """Yield a notice for each doubtful replacement in a year, or for those of one *unit*."""
+    """Yield a notice for each doubtful replacement or withdrawal in a year, or for those of one *unit*."""
     is_ranked = units.is_scoring_closed(request.ledger.units, cycle)
     for one in doubtful_replacements(request.read, cycle):
         if unit not in {None, one.unit}:
@@ -48,6 +57,43 @@ def replacement_notices(
         # The same content changes nothing, but a report's date can also break a tie.
         if current.data != replaced.data or one.withdrawals:
             yield _notice(request, one, current, replaced)
+    for removal in late_withdrawals(request.read, cycle):
+        positions = (removal.removed, removal.withdrawal)
+        found = submissions_at_positions(live, request.read, request.formatter, positions)
+        versions = {version.entry.position: version for version in found}
+        removed = versions.get(removal.removed)
+        withdrawal = versions.get(removal.withdrawal)
+        if removed and withdrawal and unit in {None, removed.entry.unit}:
+            yield _withdrawal_notice(request, removal, removed, withdrawal)
+
+
+def _withdrawal_notice(
+    request: DeskRequest, removal: Removal, removed: Submission, withdrawal: Submission
+) -> Fragment:
+    t = request.formatter.t
+    fact = t(
+        "một yêu cầu rút ký trước nhưng đến muộn đã rút mất bản mới hơn.",
+        "a withdrawal that was signed earlier arrived late, and removed a newer version.",
+    )
+    advice = t(
+        "Nếu bản bị rút mới đúng, đơn vị nộp lại bản đó.",
+        "If the removed version is right, the unit submits it again.",
+    )
+    latest = max(removal.withdrawal, removal.in_force or 0)
+    if isinstance(withdrawal.data, u.ReportWithdrawn) and latest == removal.withdrawal:
+        advice = t(
+            "Muốn khôi phục bản bị rút cùng ngày nộp của bản đó, đơn vị rút lại yêu cầu này khi chưa chốt chấm điểm.",
+            "To restore the removed version and its date, the unit undoes this withdrawal while scoring is open.",
+        )
+    lines = [
+        element("strong", f"{removed.title}: {fact}"),
+        _version(request, withdrawal, t("Yêu cầu rút", "The withdrawal")),
+        _version(request, removed, t("Bản bị rút", "The removed version")),
+        t(*_WRONG_CLOCK),
+        advice,
+        _remedy_link(request, dict(removed.data)["unit"], latest),
+    ]
+    return separated(lines, " ")
 
 
 def _notice(
@@ -69,6 +115,8 @@ def _notice(
         _version(request, current, t("Bản đang có hiệu lực", "The version in force")),
         _version(request, replaced, t("Bản bị thay", "The replaced version")),
     ]
+    if one.replaces_newer:
+        lines.append(t(*_WRONG_CLOCK))
     for lost in one.lost:
         had = words.points(str(lost.had))
         has = words.points(str(lost.has))
@@ -116,8 +164,13 @@ def _remedy(request: DeskRequest, one: DoubtfulReplacement) -> Fragment:
             "Muốn khôi phục bản bị thay cùng ngày nộp của bản đó, đơn vị rút các bản nộp sau; chỉ rút được khi chưa chốt chấm điểm.",
             "To restore the replaced version and its date, the unit withdraws each later report while scoring is open.",
         )
+    return join(advice, " ", _remedy_link(request, one.unit, one.in_force))
+
+
+def _remedy_link(request: DeskRequest, unit: str, position: int) -> Fragment:
+    t = request.formatter.t
     label = t("Sửa sai sót", "Put it right")
-    if request.code != one.unit:
+    if request.code != unit:
         label = t("Trang sửa sai sót, để gửi cho đơn vị", "The page for this, to send to the unit")
-    address = f"{request.formatter.root}{ROOT}/{one.unit}/sua-sai?muc={one.in_force}"
-    return join(advice, " ", link(address, label, class_="remedy"))
+    address = f"{request.formatter.root}{ROOT}/{unit}/sua-sai?muc={position}"
+    return link(address, label, class_="remedy")

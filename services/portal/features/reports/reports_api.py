@@ -12,7 +12,10 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import LogLoadingError, require_found
 from services.portal.core.routing import CYCLE_API
 from services.reporting.projections.registry.unit_queries import find_unit
-from services.reporting.projections.reports.replacements import doubtful_replacements
+from services.reporting.projections.reports.replacements import (
+    doubtful_replacements,
+    late_withdrawals,
+)
 from services.reporting.projections.reports.report_queries import (
     reports_of_all_periods,
 )
@@ -29,6 +32,7 @@ class UnitReport:
     A report in force. One on a cluster's own reporting period has the kind ``period``, and that period's code.
 
     ``replaces_newer`` is true if it was signed before a report that it replaced, which somebody else had signed.
+    It is also true if such a report was removed by a withdrawal that was signed before it.
     """
 
     unit: str
@@ -63,6 +67,7 @@ def _list_reports(site: Site, read: ReadSnapshot, cycle: str, unit: str) -> list
     require_found(find_unit(read, unit), unit)
     rows = reports_of_all_periods(read, cycle, unit)
     older = {one.in_force for one in doubtful_replacements(read, cycle) if one.replaces_newer}
+    older |= {one.in_force for one in late_withdrawals(read, cycle) if one.in_force}
     return [
         UnitReport(
             unit=unit,

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections import Counter
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import TYPE_CHECKING, Final, Literal
 
 from sqlalchemy import Index, func, or_, select
@@ -221,6 +221,39 @@ def repeated_items(
                 positions.clear()
         if len(positions) > 1:
             yield positions
+
+
+@dataclass(frozen=True, slots=True)
+class Removal:
+    """The positions of a withdrawal, of the version that it removed, and of the item's version in force, if any."""
+
+    withdrawal: int
+    removed: int
+    in_force: int | None
+
+
+def list_removals(
+    read: ReadSnapshot, subject: str, kinds: Iterable[type[EventData]]
+) -> list[Removal]:
+    """Return the withdrawals of items of the given *kinds*, except those that were undone."""
+    words = tuple(f"{kind.word()} " for kind in kinds)
+    withdrawn = {
+        item.replace(_REPORT_WITHDRAWAL, _REPORT, 1)
+        for item, action in read.values(item_events, "item", "action", subject=subject)
+        if action == "withdrawn" or item.startswith(_REPORT_WITHDRAWAL)
+    }
+    items = {item for item in withdrawn if item.startswith(words)}
+    if not items:
+        return []
+    histories = list(_read_item_histories(read, subject=subject, item=items))
+    latest = (history[-1] for history in histories)
+    in_force = {row["item"]: row["position"] for row in latest if row["action"] not in _REMOVALS}
+    return [
+        Removal(row["position"], version["position"], in_force.get(version["item"]))
+        for history in histories
+        for version, row in pairwise(history)
+        if row["action"] in _REMOVALS
+    ]
 
 
 def items_in_order(

@@ -1,5 +1,5 @@
 """
-The replacements that a unit may not have meant: by an older submission, or at the cost of its points.
+The replacements that a unit may not have meant: by an older submission or withdrawal, or at the cost of its points.
 
 The order of arrival decides what is in force, because a rule on signed times would depend on every device's
 clock. An event that waited in a program's outbox can therefore replace what a clerk sent meanwhile.
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.reporting.projections.log.corrections import repeated_items
+from services.reporting.projections.log.corrections import Removal, list_removals, repeated_items
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.records import paper_records
 from services.reporting.projections.reports.sent_reports import sent_reports
@@ -84,6 +84,21 @@ def doubtful_replacements(read: ReadSnapshot, cycle: str) -> list[DoubtfulReplac
                 withdrawals,
             )
         )
+    return found
+
+
+def late_withdrawals(read: ReadSnapshot, cycle: str) -> list[Removal]:
+    """Return a year's withdrawals that were signed before what they removed, unless a still newer version is in force."""
+    found = []
+    for one in list_removals(read, cycle, _KINDS):
+        removed, withdrawal = read.preload(timeline, "position", [one.removed, one.withdrawal])
+        if _newer_version(read, withdrawal, [removed]) is None:
+            continue
+        if one.in_force is not None and one.in_force > one.withdrawal:
+            [current] = read.rows(timeline, position=one.in_force)
+            if _newer_version(read, current, [removed]) is None:
+                continue
+        found.append(one)
     return found
 
 

@@ -156,3 +156,46 @@ async def test_a_targets_older_result_is_named_only_if_another_key_signed_the_ne
     [notice] = await year.notices()
     assert "kết quả 5" in words(notice)
     assert "kết quả 7" in words(notice)
+
+
+WITHDRAWAL = {"unit": "LCA", "kind": "yearly", "reason": "Gửi nhầm bản nháp"}
+
+
+@pytest.mark.parametrize("has_earlier", [False, True])
+async def test_a_withdrawal_signed_before_the_report_is_named_until_undone(tmp_path, has_earlier):
+    reports = [REPORT]
+    if has_earlier:
+        reports.insert(0, REPORT.model_copy(update={"data": OLDER}))
+    year = Year(tmp_path, *reports)
+    year.send(u.ReportWithdrawn.TYPE, WITHDRAWAL, SIGNED)
+    assert any(await year.marks()) == has_earlier
+    assert not await year.notices("SLA")
+    [notice] = await year.notices()
+    for fact in ("yêu cầu rút", f"{SIGNED:%d/%m/%Y}", f"{REPORT.time:%d/%m/%Y}", "đồng hồ"):
+        assert fact in words(notice)
+
+    remedies = await year.page(notice.xpath("a[@class='remedy']/@href")[0])
+    [address] = remedies.xpath("//main//a[starts-with(normalize-space(), 'Rút lại')]/@href")
+    [form] = (await year.page(address)).xpath("//form[@id='form']")
+    review = await year.page(address, dict(form.form_values()) | {"reason": "Rút nhầm bản"})
+    event = json.loads(review.xpath("//*[@id='review']/@data-event")[0])
+    year.send(event["type"], event["data"], DELIVERED)
+    assert not await year.notices()
+    assert await year.marks() == [False, False]
+
+
+async def test_a_report_that_waited_behind_the_withdrawal_does_not_end_its_notice(tmp_path):
+    year = Year(tmp_path)
+    year.send(u.ReportWithdrawn.TYPE, WITHDRAWAL, SIGNED)
+    year.send(REPORT.type, OLDER, SIGNED + timedelta(minutes=1))
+    assert await year.marks() == [False, True]
+    [notice] = await year.notices()
+    assert "nộp lại" in words(notice)
+    year.send(REPORT.type, REPORT.data, DELIVERED)
+    assert not await year.notices()
+
+
+async def test_a_withdrawal_signed_after_the_report_needs_no_notice(tmp_path):
+    year = Year(tmp_path)
+    year.send(u.ReportWithdrawn.TYPE, WITHDRAWAL, DELIVERED)
+    assert not await year.notices()
