@@ -71,6 +71,21 @@ class FileTable(NamedTuple):
     rows: list[list[Cell]]
     sheet_title: str = ""
 
+    def with_remarks(self, remarks: Sequence[Sequence[str]], *, english: bool) -> FileTable:
+        """Return the table with a further column for each column that has any of the *remarks*, which are given by row and cell."""
+        places = sorted({place for row in remarks for place, text in enumerate(row) if text})
+        if not places:
+            return self
+        width = max(len(self.head), *map(len, self.rows))
+        rows = []
+        for values, texts in zip(self.rows, remarks, strict=True):
+            by_place = dict(enumerate(texts))
+            padding = [None] * (width - len(values))
+            rows.append([*values, *padding, *(by_place.get(place) or None for place in places)])
+        word = "Remark" if english else "Ghi chú"
+        added = [f"{word}: {name}" for place, name in enumerate(self.head) if place in places]
+        return self._replace(head=[*self.head, *added], rows=rows)
+
 
 class Downloadable(Protocol):
     """A table of a page. It is converted only if its download is requested."""

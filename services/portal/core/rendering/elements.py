@@ -13,6 +13,7 @@ from services.portal.core.rendering.fragments import (
     join,
     page_only,
     separated,
+    with_remark,
 )
 from thidua.contracts._subject import parse_subject
 
@@ -60,7 +61,7 @@ def hidden(*parts: Part) -> Fragment:
 
 def note(*parts: Part) -> Fragment:
     """Return parts in small type on a line of their own."""
-    return join(LINE_BREAK, element("small", parts))
+    return with_remark(None, [LINE_BREAK, element("small", parts)])
 
 
 def folded(summary: Part, content: Part) -> Fragment:

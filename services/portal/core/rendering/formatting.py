@@ -20,6 +20,7 @@ from services.portal.core.rendering.fragments import (
     join,
     page_only,
     separated,
+    with_remark,
 )
 from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
@@ -495,14 +496,15 @@ class Formatter:
         if position is None:
             return join(value)
         mark = self.recorded_from_paper_label(position)
-        return join(self.link(f"/su-kien/{position}", value), mark)
+        return with_remark(self.link(f"/su-kien/{position}", value), mark)
 
     def position_link(self, position: int | None) -> Fragment:
         """Return a link to a log entry that is labelled with its position, for the verification pages."""
         if position is None:
             return join(NOTHING)
         label = f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}"
-        return self.entry_link(position, figure(label, position))
+        # The mark gets no column in a download, because every page of a list must have the same columns.
+        return join(self.entry_link(position, figure(label, position)))
 
     def ballot_link(self, cycle: str, ballot: str) -> Fragment:
         """Return a link to a ballot, labelled with its title or office."""

@@ -39,6 +39,8 @@ class Fragment(Markup):
 
     text: str | None = None
     value: Value | None = None
+    remarked: tuple[Part, Part] | None = None
+    """The value and the remark that it consists of, which a download puts in separate columns."""
 
 
 def figure(text: str, value: Value) -> Figure:
@@ -77,6 +79,23 @@ def element(name: str, *parts: Part, **attributes: object) -> Fragment:
         text = f"\n{text}"
     written = _format_attributes(attributes) if attributes else ""
     return fragment(f"<{name}{written}>{html}</{name}>", text, value)
+
+
+def with_remark(value: Part, remark: Part) -> Fragment:
+    """Return a *value* that is followed by a *remark* on it."""
+    result = join(value, remark)
+    result.remarked = (value, remark)
+    return result
+
+
+def split_remarks(part: Part) -> tuple[Part, Part]:
+    """Return a part without its remarks, and those remarks."""
+    if isinstance(part, Fragment) and part.remarked:
+        return part.remarked
+    if isinstance(part, (list, tuple)):
+        pairs = [split_remarks(one) for one in part]
+        return [value for value, _ in pairs], [remark for _, remark in pairs]
+    return part, None
 
 
 def page_only(*parts: Part) -> Fragment:

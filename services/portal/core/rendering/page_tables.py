@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, Literal
 
+from services.portal.core.rendering.column_groups import column_groups
 from services.portal.core.rendering.downloads import FileTable, file_text, file_value
-from services.portal.core.rendering.fragments import element, join
+from services.portal.core.rendering.fragments import element, join, split_remarks
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from services.portal.core.rendering.fragments import Fragment, Part
+    from services.reporting.spreadsheets import Cell
 
 Kind = Literal["text", "number", "date"]
 _CSS_CLASSES: Final = {"text": "", "number": "n", "date": "day"}
@@ -69,6 +71,7 @@ class TableCell:
 
     def __init__(self, *parts: Part, **attributes: object) -> None:
         self.content, self.attributes = _content(parts), attributes
+        self.parts = parts
 
 
 class PageTable:
@@ -79,8 +82,14 @@ class PageTable:
     """
 
     def __init__(
-        self, caption: str, columns: Sequence[Column | str | None], sheet_title: str = ""
+        self,
+        caption: str,
+        columns: Sequence[Column | str | None],
+        sheet_title: str = "",
+        *,
+        english: bool = False,
     ) -> None:
+        self._english = english
         self._caption, self._sheet_title = caption, sheet_title
         self._columns = [Column(one) if isinstance(one, str) else one for one in columns]
         self._rows: list[tuple[list[tuple[Column, TableCell]], Mapping[str, object]]] = []
@@ -105,6 +114,20 @@ class PageTable:
             rows.append(element("tr", shown, **attributes))
         return rows
 
+    def print_groups(self) -> list[PageTable]:
+        """Return the tables that are printed in place of this one, or nothing if it fits on a sheet."""
+        shown = [column for column in self._columns if column and column.on_page]
+        named = next((at for at, column in enumerate(shown) if column.attributes["scope"]), 0)
+        groups = []
+        for places in column_groups(len(shown), named + 1):
+            columns = [shown[place] for place in places]
+            group = PageTable(self._caption, columns)
+            for cells, attributes in self._rows:
+                kept = [(column, cell) for column, cell in cells if column in columns]
+                group._rows.append((kept, {**attributes, "id": None}))
+            groups.append(group)
+        return groups
+
     def file_table(self) -> FileTable:
         """Return the table as it is downloaded."""
         head = [
@@ -112,15 +135,23 @@ class PageTable:
             for column in self._columns
             if column and column.in_file
         ]
-        rows = [
-            [
-                file_value(cell.content, is_typed=column.kind != "text")
-                for column, cell in cells
-                if column.in_file
-            ]
+        pairs = [
+            [_file_cell(column, cell) for column, cell in cells if column.in_file]
             for cells, _ in self._rows
         ]
-        return FileTable(file_text(join(self._caption)), head, rows, self._sheet_title)
+        rows = [[value for value, _ in row] for row in pairs]
+        remarks = [[remark for _, remark in row] for row in pairs]
+        table = FileTable(file_text(join(self._caption)), head, rows, self._sheet_title)
+        return table.with_remarks(remarks, english=self._english)
+
+
+def _file_cell(column: Column, cell: TableCell) -> tuple[Cell, str]:
+    """Return a cell's value and its remark. In a column of sentences, a remark is part of the text."""
+    is_typed = column.kind != "text"
+    if not (is_typed or column.attributes["scope"]):
+        return file_value(cell.content, is_typed=False), ""
+    value, remark = split_remarks(cell.parts)
+    return file_value(join(value), is_typed=is_typed), file_text(join(remark))
 
 
 def _page_cell(column: Column, cell: TableCell) -> Fragment:

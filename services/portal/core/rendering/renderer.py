@@ -115,6 +115,9 @@ class Renderer:
         formatter = Formatter(language, read, cycle, cluster)
         downloads = PageDownloads()
         html = self._render(template, formatter, path, downloads=downloads, **common, **context)
+        if 'data-print="landscape"' in html:
+            # The body is written before its tables, and older browsers cannot style it by what it contains.
+            html = html.replace('<body class="', '<body class="landscape ', 1)
         if read.is_earlier:
             html = _add_as_of_to_links(html, read.position)
         return RenderedPage(html, template, downloads)

@@ -7,11 +7,13 @@ import re
 from dataclasses import dataclass, field
 from datetime import time
 from decimal import Decimal
+from itertools import compress
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
 from pydantic import ValidationError
 
+from services.portal.core.rendering.column_groups import column_groups
 from thidua.contracts.base import EvidenceV3
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
 from thidua.text import display_date
@@ -153,6 +155,26 @@ class Table(NamedTuple):
     download: str = ""
     """The name of its download. A new table needs one, because the others are numbered in their order."""
     is_folded: bool = False
+
+    def print_groups(self) -> list[Table]:
+        """
+        Return the tables that are printed in place of this one, or nothing if it fits on a sheet.
+
+        Each repeats the row headings, and the leading columns that have no top heading.
+        """
+        if not self.headings:
+            return []
+        top, *lower = self.headings
+        unnamed = next((place for place, heading in enumerate(top) if heading.text), 0)
+        owners = [place for place, heading in enumerate(top) for _ in range(heading.span)]
+        groups = []
+        for places in column_groups(len(top), max(unnamed, 1)):
+            is_kept = [owner in places for owner in owners]
+            headings = [[top[place] for place in places]]
+            headings += [list(compress(row, is_kept)) for row in lower]
+            rows = [row._replace(cells=list(compress(row.cells, is_kept[1:]))) for row in self.rows]
+            groups.append(Table(self.title, rows, headings))
+        return groups
 
 
 def fields(

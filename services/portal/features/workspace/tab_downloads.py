@@ -29,10 +29,17 @@ class TabDownload:
             file_text(join(": ".join(filter(None, texts)))) for texts in zip(*spread, strict=True)
         ]
         rows = [self._row(row) for row in self.table.rows]
-        return FileTable(file_text(join(self.table.title)), head, rows)
+        table = FileTable(file_text(join(self.table.title)), head, rows)
+        return table.with_remarks([*map(self._remarks, self.table.rows)], english=self.english)
+
+    def _remarks(self, row: Row) -> list[str]:
+        notes = [cell.note for cell in row.cells]
+        if row.heading:
+            notes.insert(0, row.hint)
+        return [file_text(join(note)) for note in notes]
 
     def _row(self, row: Row) -> list[spreadsheets.Cell]:
-        heading = [file_value(join(row.heading, row.hint), is_typed=False)] if row.heading else []
+        heading = [file_value(join(row.heading), is_typed=False)] if row.heading else []
         return [*heading, *map(self._value, row.cells)]
 
     def _value(self, cell: Cell) -> spreadsheets.Cell:
@@ -45,4 +52,4 @@ class TabDownload:
             elif not self.english:
                 # The released English files have a fraction as text, with the tab's decimal comma.
                 shown = figure(shown, Decimal(value).normalize())
-        return file_value(join(shown, cell.note), is_typed=True)
+        return file_value(join(shown), is_typed=True)

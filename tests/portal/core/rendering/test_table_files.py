@@ -19,6 +19,8 @@ from services.portal.core.rendering.elements import Elements
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_tables import Column, PageTable
 from services.reporting.columns import DESCRIPTION_KEY, METADATA
+from tests.portal.features.workspace.office import CYCLE as OFFICE_CYCLE
+from tests.portal.features.workspace.office import SET_UP, day, new_cluster
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding
@@ -122,7 +124,8 @@ async def test_a_download_has_the_values_that_its_page_shows(path, client):
         for shown, row in zip(shown_rows, rows, strict=False):
             # A file may say more, such as the seconds of a time. A section's row has a single cell.
             for place, cell in zip(places, shown, strict=False):
-                assert comparable(row[place]).startswith(comparable(cell)), (name, row)
+                remark = dict(zip(head, row, strict=False)).get(f"Remark: {head[place]}", "")
+                assert comparable(row[place] + remark).startswith(comparable(cell)), (name, row)
 
 
 def test_a_number_keeps_its_table_when_a_page_adds_or_moves_tables():
@@ -263,3 +266,42 @@ async def test_the_home_page_downloads_its_years_and_the_latest_entries(client) 
     assert [line[:4] for line in years[1:]] == ["2020", "2021"]
     assert "nộp muộn" in years[1]
     assert (latest[0].endswith("Mục,Sự kiện,Lúc,Kết quả"), len(latest)) == (True, 11)
+
+
+def test_a_remark_on_a_figure_or_a_name_has_a_column_after_the_last():
+    s = Formatter("en")
+    note = Elements(s).note
+    table = PageTable("", [Column.row_heading("Unit"), Column.date("Sent"), "State"], english=True)
+    table.add_row(["A", note("suspended")], s.format_date("2020-02-01"), "x")
+    table.add_row("B", [s.format_date("2020-02-02"), note("by post")], "y")
+    file = table.file_table()
+    assert file.head == ["Unit", "Sent", "State", "Remark: Unit", "Remark: Sent"]
+    assert file.rows == [
+        ["A", date(2020, 2, 1), "x", "suspended", None],
+        ["B", date(2020, 2, 2), "y", None, "by post"],
+    ]
+
+
+async def test_a_late_reports_date_is_downloaded_as_a_date(tmp_path):
+    office = new_cluster(tmp_path)
+    await office.sign(SET_UP | {"bao-cao/yearly/AA/ngay": day("17/11")})
+    tab = f"/nam/{OFFICE_CYCLE}/bao-cao"
+    name = re.findall(r"bang=([\w-]+)\.csv", (await office.client.get(tab)).text)[0]
+    head, late, *_ = rows_of(await office.client.get(f"{tab}?bang={name}.csv"))
+    assert head[4:] == [f"Ghi chú: {head[1]}"]
+    assert date.fromisoformat(late[1]).day == 17
+    assert late[4] == "muộn 2 ngày"
+
+
+def test_a_wide_table_is_printed_in_groups_that_repeat_its_row_headings():
+    names = [f"U{number}" for number in range(64)]
+    table = PageTable("", [Column.row_heading("Member"), *names])
+    table.add_row("voter", *names)
+    printed = []
+    for group in table.print_groups():
+        first, *others = (heading for heading, _ in group.page_headings())
+        assert first == "Member"
+        assert len(others) <= 12
+        assert group.page_rows()[0].text.split() == ["voter", *others]
+        printed += others
+    assert printed == names

@@ -56,8 +56,10 @@ export function updateCells(root, fresh, typedIn) {
     if (control.localName === "select" && control.textContent !== given.textContent) control.replaceChildren(...given.childNodes);
     if (control !== typedIn && valueOf(control) !== value) enter(control, value);
   });
-  const headings = root.querySelectorAll("tbody th");
-  fresh.querySelectorAll("tbody th").forEach((source, index) => headings[index].textContent === source.textContent || headings[index].replaceWith(source));
+  const printed = root.querySelectorAll(".print-group");
+  fresh.querySelectorAll(".print-group").forEach((source, index) => printed[index].replaceWith(source));
+  const headings = root.querySelectorAll(".table tbody th");
+  fresh.querySelectorAll(".table tbody th").forEach((source, index) => headings[index].textContent === source.textContent || headings[index].replaceWith(source));
   return true;
 }
 
