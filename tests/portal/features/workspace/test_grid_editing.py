@@ -402,7 +402,6 @@ def test_pasted_paragraphs_stay_in_a_cell_for_prose(page, desk, slug, key, separ
 def test_back_leads_from_a_cell_to_the_review_and_then_to_the_tab(page, desk, draft, listing):
     start(page, desk, "quy-che", draft)
     page.get_by_role("button", name="Xem lại và ký").click()
-    page.wait_for_url("**/quy-che?xem-lai")
     page.locator(f"{listing} a").first.click()
     page.locator("#tables").wait_for()
     page.go_back(wait_until="commit")

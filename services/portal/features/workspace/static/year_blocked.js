@@ -6,7 +6,6 @@ import { YearDraft } from "./year_draft.js";
 const blocked = document.getElementById("blocked");
 const draft = new YearDraft(blocked.dataset);
 
-draft.rememberReview();
 sessionStorage.removeItem("thidua/planned-again");
 document.getElementById("wrong")?.focus();
 blocked.addEventListener("click", ({ target }) => {

@@ -148,12 +148,7 @@ export class YearDraft {
     form.submit();
   }
 
-  /** Give the review, which answers a POST, an address that Back and Reload can open. */
-  rememberReview() {
-    history.replaceState(null, "", `${this.year.address}/${this.year.tab}${REVIEW_QUERY}`);
-  }
-
-  /** Open the review if the tab was loaded from that address. */
+  /** Open the review if the tab was loaded from the address that review_address.js gave it. */
   resumeReview() {
     if (location.search !== REVIEW_QUERY) return;
     // The browser may keep this entry, from which Back must not lead forward again.

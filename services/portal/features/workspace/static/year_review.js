@@ -14,7 +14,6 @@ const saveAnswers = () => draft.change(questions.map(({ name, value }) => [name,
 // A draft that came from another computer is in the page, and must be here to be signed.
 if (draft.text === "{}") draft.text = document.querySelector("#back [name=nhap]").value;
 if (document.getElementById("unchanged") !== null) draft.text = "{}";
-draft.rememberReview();
 review.addEventListener("change", saveAnswers);
 // A tab shows a copied value's own cell only once the draft has it. While that is blank, it still follows its source.
 review.addEventListener("click", ({ target }) => target.dataset.copy && draft.change([[target.dataset.copy, ""]]));
