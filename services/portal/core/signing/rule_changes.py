@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.desk.display_names import DisplayNames
 from services.portal.core.forms.draft_changes import FieldChange
 from services.portal.core.forms.field_specs import field_specs
-from services.portal.core.workspace.cells import format_value
 from services.units import queries as units
 from thidua.contracts import CONTRACTS
 from thidua.contracts import units as u
@@ -68,6 +68,7 @@ class _Comparison:
     def __init__(self, request: DeskRequest, ledger: Ledger, cycle: str) -> None:
         formatter = request.formatter.for_cycle(cycle)
         self._t = formatter.t
+        self._number = formatter.number
         self._names = [
             DisplayNames(ledger, request.read, formatter, subject, request.now)
             for subject in (cycle, ledger.frame(cycle).before)
@@ -126,12 +127,17 @@ class _Comparison:
         )
 
     def _text(self, spec: FieldSpec, value: Any) -> str:
+        if value is None:
+            return ""
         if isinstance(value, tuple):
-            return ", ".join(sorted(self._text(spec, item) for item in value))
+            return ", ".join(sorted(self._single_text(spec, item) for item in value))
+        return self._single_text(spec, value)
+
+    def _single_text(self, spec: FieldSpec, value: Any) -> str:
         if isinstance(value, bool):
             return self._t("Có", "Yes") if value else self._t("Không", "No")
-        if value is None or spec.kind in {"number", "whole"}:
-            return format_value("number", value)
+        if spec.kind in {"number", "whole"}:
+            return self._number(f"{Decimal(value).normalize():f}")
         if spec.kind == "share":
             bound = self._t("từ", "at least")
             if value["op"] == "more-than":
