@@ -86,11 +86,14 @@ def _score_sheet(year, paper, unit):
 
 def _minutes(year, paper, conference):
     ballots = {one["ballot"] for one in year.history.all("ballot-opened", conference=conference)}
-    recorded = [
-        sorted((unit, f"{count}/{outcome['base']}") for unit, count in outcome["votes"].items())
-        for outcome in year.history.all("outcome-decided")
-        if outcome["ballot"] in ballots
-    ]
+    bases = {one["ballot"]: one["base"] for one in year.history.all("outcome-decided")}
+    recorded = []
+    for tally in year.history.all("tally-published"):
+        if tally["ballot"] in ballots:
+            # A ballot that became void after its count has no outcome.
+            base = bases.get(tally["ballot"], tally["valid"])
+            counts = ((unit, f"{marks['yes']}/{base}") for unit, marks in tally["marks"].items())
+            recorded.append(sorted(counts))
     shown = [
         sorted((unit, list(row.values())[2]) for unit, row in _rows(year, table))
         for table in tables(paper, "Tỷ lệ")

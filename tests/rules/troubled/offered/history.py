@@ -75,6 +75,9 @@ class History:
             elif word in {"award-revoked", "award-downgraded"}:
                 award = (data["unit"], data["award"])
                 outcomes[award] = ("ended", outcomes[award][1])
+            elif word == "ballot-event-withdrawn" and data["event"] == "award-decided":
+                # The proposal is open again, even if the withdrawn award had reversed a refusal.
+                outcomes.pop((data["item"]["unit"], data["item"]["award"]), None)
             if word == "award-downgraded":
                 outcomes[data["unit"], data["to"]] = ("decided", data)
         return outcomes

@@ -178,7 +178,9 @@ class OfferedYear(Year):
         if self.rng.random() < 0.5:
             self._try(action, answers.fill_in(self, action), correction="Nhập nhầm")
         elif getattr(REMEDIES[kind], "withdrawn_by", ()):
-            withdrawal = withdrawal_of(action.offer.data.model_copy(update=fields))
+            withdrawal = withdrawal_of(
+                action.offer.data.model_copy(update=self.log.resolve(fields))
+            )
             self.send(AUTHORITY, withdrawal.word(), withdrawal.model_dump(), action.offer.subject)
 
 
