@@ -12,7 +12,8 @@ from services.portal.core.workspace.tabs import Link, Part, Tab
 from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_parts import Votes
 from services.portal.features.scoring.tab import CLOSED_ON
-from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.projections.voting.ballot_queries import list_ballots
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
@@ -139,7 +140,9 @@ def _undated_table(year: YearEditor, session: Session) -> Table:
 def _general_table(year: YearEditor, session: Session, approved: Cell | None) -> Table:
     notes = []
     for one in list_conferences(year.request.read, year.cycle):
-        if one.conference == session.name and one.resumed:
+        if one.conference != session.name:
+            notes += _votes_of_other_conference(year, one)
+        elif one.resumed:
             day = year.formatter.format_date(one.resumed)
             notes.append(
                 year.t(
@@ -162,6 +165,22 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
         session.closed,
         note=" ".join(notes),
         links=_links(year, session),
+    )
+
+
+def _votes_of_other_conference(year: YearEditor, other: Conference) -> Iterator[str]:
+    """Name the votes of another conference, because the tab shows the year's votes under one date and attendance."""
+    ballots_held = list_ballots(year.request.read, year.cycle)
+    questions = dict.fromkeys(
+        one.about for one in ballots_held if one.conference == other.conference
+    )
+    if not questions:
+        return
+    day = year.formatter.format_date(other.starts)
+    names = ", ".join(map(year.formatter.title_or_office_name, questions))
+    yield year.t(
+        f"Hội nghị ngày {day} đã biểu quyết: {names}; chủ trì và điểm danh của buổi đó có trong biên bản riêng.",
+        f"The conference of {day} voted on: {names}. Its own minutes have its presiding unit and attendance.",
     )
 
 
