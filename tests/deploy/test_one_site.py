@@ -219,3 +219,9 @@ def test_the_sites_own_proxy_ignores_the_offices_proxy(monkeypatch: pytest.Monke
     monkeypatch.setenv("no_proxy", "")
     with house() as behind, forwarder(behind) as address:
         assert httpx.get(f"{address}/v1/keys", trust_env=False).status_code == 207
+
+
+def test_a_redirect_keeps_the_published_port(site: Site) -> None:
+    published = site.client.base_url.copy_with(port=18480)
+    answer = site.client.get("/", headers={"host": published.netloc.decode()})
+    assert published.join(answer.headers["location"]) == published.join("/next")
