@@ -82,9 +82,9 @@ def reports(archive, facts, tmp_path_factory):
     """The audits of the honest papers, and of the drafts that pass for decisions."""
     honest, false, out = (tmp_path_factory.mktemp(name) for name in ("honest", "false", "out"))
 
-    def made_before(event, kind):
+    def made_before(event, kind, **options):
         position = facts.all_of_type(event)[0].position - 1
-        files = download(archive, kind, tmp_path_factory.mktemp("made"), position)
+        files = download(archive, kind, tmp_path_factory.mktemp("made"), position, **options)
         return lambda about, ending=".docx": next(
             one for one in files if about in one.name and one.suffix == ending
         )
@@ -95,6 +95,10 @@ def reports(archive, facts, tmp_path_factory):
     change_red_line(drafts("bang-khen-bo"), honest / "signed-draft.docx")
     for ending in (".docx", ".xlsx"):
         drafts("co-bo", ending).rename(honest / f"draft{ending}")
+    for name, day, folder in (("dated", "28/01/2021", honest), ("postdated", "20/05/2021", false)):
+        details = Details({"BGPB/quyet-dinh/bang-khen-bo/ngay": day})
+        dated = made_before(b.CouncilVoted, "quyet-dinh", details=details)
+        change_red_line(dated("bang-khen-bo"), folder / f"{name}.docx")
     recorded = made_before(b.AwardRevoked, "quyet-dinh")
     change_red_line(recorded("co-bo"), honest / "in-force.docx")
     change_red_line(recorded("bang-khen-bo"), honest / "recorded.docx")
@@ -126,7 +130,7 @@ def findings(report):
 
 def test_a_decision_that_the_log_rejected_or_made_otherwise_does_not_pass(reports):
     _, report = reports
-    names = ["dearer.docx", "hidden-line.docx", "refused.docx", "rejected.docx"]
+    names = ["dearer.docx", "hidden-line.docx", "postdated.docx", "refused.docx", "rejected.docx"]
 
     assert (report.exit_code, report.verified.holds) == (9, True)
     assert findings(report) == {name: [True] for name in names}
@@ -138,7 +142,14 @@ def test_a_decision_that_the_log_rejected_or_made_otherwise_does_not_pass(report
 
 def test_a_marked_draft_or_a_decision_that_changed_later_is_named_but_passes(reports):
     report, _ = reports
-    names = ["draft.docx", "draft.xlsx", "recorded.docx", "revoked.docx", "signed-draft.docx"]
+    names = [
+        "dated.docx",
+        "draft.docx",
+        "draft.xlsx",
+        "recorded.docx",
+        "revoked.docx",
+        "signed-draft.docx",
+    ]
 
     assert report.exit_code == 0
     assert findings(report) == {name: [False] for name in names}

@@ -18,10 +18,10 @@ if TYPE_CHECKING:
 _TERMS: Final = (
     "khen", "cờ thi đua", "danh hiệu", "huân chương", "huy chương", "kỷ niệm chương", "chiến sĩ", "chiến sỹ",
     "lao động tiên tiến", "lao động xuất sắc", "tiền thưởng", "mức thưởng", "lương cơ sở", "kinh phí",
-    "triệu", "nghìn", "VND",
+    "triệu", "nghìn", "VND", "xếp hạng", "xếp loại", "trúng cử", "quyết nghị",
 )  # fmt: skip
 _EXACT_TERMS: Final = re.compile(
-    r"\b(?:cờ|tặng|thưởng|tiền|ngàn|t[ỷỉ](?! lệ))\b|₫|\$", re.IGNORECASE
+    r"\b(?:bầu|cờ|tặng|thưởng|tiền|ngàn|t[ỷỉ](?! lệ))\b|₫|\$", re.IGNORECASE
 )
 """Without their accents, these would be everyday words."""
 _AMOUNT: Final = re.compile(r"\d[., ]\d{3}\b|\d{5}|\d ?(?:d|dong|vnd|usd|tr|trieu|k)\b")

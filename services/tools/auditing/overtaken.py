@@ -11,6 +11,7 @@ from services.reporting.projections.commendations import list_commendations
 from services.tools.auditing.names import title_names
 from thidua._language import both, concat
 from thidua.audit._inspection import Overtaken
+from thidua.clock import local_day
 from thidua.contracts.ballots import AwardDecidedV2
 from thidua.contracts.commendations import CommendationDecided
 from thidua.text import display_number
@@ -18,8 +19,9 @@ from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
+    from datetime import date
 
-    from services.portal.core.documents.blocks import Grant
+    from services.portal.core.documents.blocks import Grant, OfficialDocument
     from services.reporting.snapshot import ReadSnapshot
     from services.tools.auditing.facts import CycleEvents
     from thidua.audit._paper_differences import FilledBlank
@@ -48,13 +50,13 @@ class DecisionReview:
         self._written = {int(re.sub(r"\D", "", one)) for one in _FIGURE.findall(written)}
         """The amounts that were written over the paper's dots."""
 
-    def overtaken(self, grants: Sequence[Grant], *, is_draft: bool) -> Iterator[Overtaken]:
+    def overtaken(self, document: OfficialDocument, *, is_draft: bool) -> Iterator[Overtaken]:
         """Yield a finding for each grant that the log no longer supports."""
-        for grant in grants:
+        for grant in document.grants:
             find = self._award_outcome
             if grant.commendation is not None:
                 find = self._commendation_outcome
-            was_recorded = grant.is_recorded or self._was_recorded_later(grant)
+            was_recorded = grant.is_recorded or self._was_recorded_later(grant, document.day)
             outcome = find(grant, was_recorded=was_recorded)
             if outcome is None:
                 continue
@@ -114,12 +116,14 @@ class DecisionReview:
             return not self._written or reward in self._written
         return grant.amount == reward
 
-    def _was_recorded_later(self, grant: Grant) -> bool:
+    def _was_recorded_later(self, grant: Grant, dated: date | None) -> bool:
         """Return whether the log has had the grant as it stands at any time since the paper was made."""
         for one in self._facts.history:
             data = one.data
             if one.position <= self._position or one.event.subject != self._facts.cycle:
                 continue
+            if dated and dated > local_day(one.event.rx):
+                continue  # An entry cannot be the record of a later decision.
             if isinstance(data, AwardDecidedV2) and grant.commendation is None:
                 recipient = grant.recipient
             elif isinstance(data, CommendationDecided) and data.commendation == grant.commendation:

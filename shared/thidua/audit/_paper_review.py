@@ -71,6 +71,11 @@ class PaperCheck:
     @property
     def text_finding(self) -> str:
         """The sentence that says how the text compares with the log's, or why it was not compared."""
+        if self.is_contradicted:
+            return both(
+                "Văn bản TRÁI với sổ: đây là một dự thảo cũ, không có dòng đỏ “Bản nháp”, và sổ chưa từng ghi quyết định như vậy.",
+                "The paper CONTRADICTS the log: it is an earlier draft without a red draft line, and the log never recorded such a decision.",
+            )
         if self.overtaken:
             return both(
                 "Nội dung, trừ các chỗ trống, trùng với sổ lúc lập văn bản, nhưng nay KHÔNG CÒN phù hợp với sổ.",
