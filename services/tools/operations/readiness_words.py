@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from thidua._language import english
+from thidua._language import Language, Message, in_language
+from thidua.service.store_faults import StoreFault
 
 _VIETNAMESE: Final = {
     r"the gate is closed": "cổng ghi đóng",
@@ -41,4 +42,9 @@ def with_vietnamese(reasons: str) -> str:
     translated = reasons
     for pattern, replacement in _VIETNAMESE.items():
         translated = re.sub(pattern, replacement, translated)
-    return english(reasons, vi_alone=translated)
+    in_english = reasons
+    # A store's fault comes in both languages.
+    for fault in StoreFault:
+        translated = translated.replace(fault.says, in_language(fault.says, Language.VI))
+        in_english = in_english.replace(fault.says, in_language(fault.says, Language.EN))
+    return Message(reasons, translated, in_english)
