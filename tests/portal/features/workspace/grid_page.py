@@ -1,6 +1,8 @@
 """A user's steps on a year's tables in the browser."""
 
+import asyncio
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 from tests.portal.features.workspace.office import CYCLE
 from tests.portal.support.open_desk import AUTHORITY
@@ -38,3 +40,9 @@ def review(page, *answers):
     page.locator("#sign:enabled").wait_for()
     for field, answer in zip(page.locator(".question input").all(), answers, strict=False):
         field.fill(answer)
+
+
+def finish(work):
+    """Run a coroutine outside the browser's event loop."""
+    with ThreadPoolExecutor(1) as pool:
+        return pool.submit(asyncio.run, work).result()

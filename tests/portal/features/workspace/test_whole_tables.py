@@ -1,14 +1,12 @@
 """A printed page and a phone show the whole table."""
 
-import asyncio
 import re
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from playwright.sync_api import expect
 
 from tests.portal.features.conference.hall import open_first_vote, ranked_cluster
-from tests.portal.features.workspace.grid_page import YEAR, cell, open_tab
+from tests.portal.features.workspace.grid_page import YEAR, cell, finish, open_tab
 from tests.portal.features.workspace.office import CYCLE, SET_UP, day, new_cluster, scores
 
 pytestmark = pytest.mark.page
@@ -16,12 +14,6 @@ pytestmark = pytest.mark.page
 LANDSCAPE_PIXELS = 1009
 """The 267 mm between the margins of A4."""
 RIGHT_EDGE = "(cells) => Math.max(...cells.map((cell) => cell.getBoundingClientRect().right))"
-
-
-def finish(work):
-    """Run a coroutine outside the browser's event loop."""
-    with ThreadPoolExecutor(1) as pool:
-        return pool.submit(asyncio.run, work).result()
 
 
 @pytest.mark.parametrize("count", [12, 13, 64])

@@ -4,14 +4,22 @@ import { HallFollower } from "./hall_follower.js";
 
 const place = document.getElementById("live");
 
+function isEdited(control) {
+  if (["checkbox", "radio"].includes(control.type)) return control.checked !== control.defaultChecked;
+  if (control.localName !== "select") return control.value !== control.defaultValue;
+  return control.selectedIndex !== (control.querySelector("[selected]")?.index ?? 0);
+}
+
 function keepInput(form, fresh) {
   if (!form || form.dataset.name !== fresh?.dataset.name) return;
   for (const control of form.querySelectorAll("[name]")) {
     const same = fresh.elements.namedItem(control.name);
     if (same === null || (control.type === "radio" && !control.checked)) continue;
+    if (control.matches("label > :not([type=radio])")) same.parentElement.hidden = control.parentElement.hidden;
+    // An untouched control follows the log, or an old default would pass for what was recorded.
+    if (!isEdited(control)) continue;
     if (control.type === "checkbox") same.checked = control.checked;
     else same.value = control.value;
-    if (control.matches("label > :not([type=radio])")) same.parentElement.hidden = control.parentElement.hidden;
   }
   fresh.querySelector("#step-status")?.replaceWith(form.querySelector("#step-status"));
 }
