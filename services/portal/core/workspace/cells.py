@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
 from pydantic import ValidationError
 
+from services.portal.core.forms.thresholds import INVALID_SHARE, parse_proportion
 from services.portal.core.rendering.column_groups import column_groups
 from thidua.contracts.base import EvidenceV3
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
@@ -31,7 +32,8 @@ Kind = Literal[
 """A ``file`` is a stored file's description, and ``data`` a JSON value that an import supplies."""
 NO_OPTIONS: Final[Mapping[str, str]] = MappingProxyType({})
 YES: Final = "yes"
-_SHARE: Final = re.compile(r"(\d{1,3}) ?/ ?([1-9]\d{0,2})")
+_BARE_SHARE: Final = re.compile(r"[\d\s/%]+")
+_COMPARISONS: Final = {"at-least": "≥ ", "more-than": "> ", None: ""}
 _TIME: Final = re.compile(
     r"(\d{1,2})(?: ?(?::|h|g|giờ) ?(\d{1,2})?(?::00| ?phút)?)? ?(am|pm|sa|ch)?"
 )
@@ -51,7 +53,7 @@ EXPECTED: Final[Mapping[Kind, Word]] = {
     "whole": Word("Hãy ghi một số nguyên.", "Enter a whole number."),
     "day": Word("Hãy ghi ngày/tháng/năm, ví dụ 20/3/2025.", "Enter day/month/year, such as 20/3/2025."),
     "time": Word("Hãy ghi giờ, ví dụ 08:00.", "Enter a time, such as 08:00."),
-    "share": Word("Hãy ghi một tỷ lệ, ví dụ 2/3.", "Enter a fraction, such as 2/3."),
+    "share": Word(*INVALID_SHARE),
     "yes": Word("Hãy ghi Có hoặc Không.", "Enter Yes or No."),
     "choice": Word("Hãy chọn trong danh sách.", "Choose from the list."),
     "file": Word("Hãy chọn lại tệp.", "Choose the file again."),
@@ -110,6 +112,14 @@ class Cell:
         if self.kind == "file" and text:
             return "📎"
         return self.options.get(text, "" if self.kind == "data" else text)
+
+
+class Threshold(NamedTuple):
+    """The value of a ``share`` cell. ``op`` is ``None`` for a bare fraction, which keeps each rule's comparison."""
+
+    num: int
+    den: int
+    op: str | None = "at-least"
 
 
 class ErrorMessage(NamedTuple):
@@ -214,7 +224,7 @@ def format_value(kind: Kind, value: Any) -> str:
         case "time":
             return f"{value:%H:%M}"
         case "share":
-            return f"{value[0]}/{value[1]}"
+            return f"{_COMPARISONS[value.op]}{value.num}/{value.den}"
         case "yes":
             return YES
         case "file":
@@ -242,6 +252,15 @@ def _time_of(text: str) -> time:
     return time(hour, int(match[2] or 0))
 
 
+def _threshold_of(text: str) -> Threshold:
+    share = parse_proportion(text)
+    if share is None or not share["den"]:
+        raise ValueError(text)
+    if _BARE_SHARE.fullmatch(text):
+        share["op"] = None
+    return Threshold(**share)
+
+
 def parse_value(kind: Kind, text: str, options: Mapping[str, str]) -> Any:  # noqa: PLR0911 - one return per kind
     """Return the value of a cell's *text*, or ``None`` if it is blank. Raise ``ValueError`` if it is not of the cell's kind."""
     if not text:
@@ -257,10 +276,7 @@ def parse_value(kind: Kind, text: str, options: Mapping[str, str]) -> Any:  # no
             case "time":
                 return _time_of(text)
             case "share":
-                [(numerator, denominator)] = [
-                    share.groups() for share in [_SHARE.fullmatch(text)] if share
-                ]
-                return int(numerator), int(denominator)
+                return _threshold_of(text)
             case "yes":
                 return _ANSWERS[_folded(text)]
             case "choice":

@@ -357,6 +357,12 @@ class YearEditor:
             needs_event=needs_event,
             is_prose=is_prose,
         )
+        if kind == "share" and self.is_editing and not lock_reason:
+            hint = self.t(
+                "Gõ “từ 2/3” (≥) nếu vừa đủ tỷ lệ là đạt, “trên 2/3” (>) nếu phải vượt.",
+                "Type “at least 2/3” (≥) if the exact share is enough, or else “more than 2/3” (>).",
+            )
+            cell = replace(cell, note=hint)
         self._state.errors.pop(key, None)
         change = self.draft.get(key)
         is_suggested = suggested is not None and not lock_reason and self.is_editing
@@ -482,6 +488,12 @@ class YearEditor:
             expected = self.t(*EXPECTED[cell.kind][:2])
             self._state.errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
             return replace(cell, text=change.typed)
+        current_texts = {None, cell.recorded_text}
+        if cell.kind == "share" and cell.value:
+            # The drafts of earlier releases have the fraction alone.
+            current_texts.add(format_value("share", cell.value._replace(op=None)))
+            if value and value.op is None:
+                value = value._replace(op=cell.value.op)
         text = format_value(cell.kind, value)
         is_same_file = (
             cell.kind == "file" and value and cell.value and value.sha256 == cell.value.sha256
@@ -490,7 +502,7 @@ class YearEditor:
             return cell
         if cell.lock_reason:
             self._state.errors[cell.key] = ErrorMessage(cell.lock_reason)
-        elif change.base_text not in {None, cell.recorded_text}:
+        elif change.base_text not in current_texts:
             now = cell.display(cell.recorded_text) or self.t("để trống", "blank")
             message = self.t(
                 f"Người khác vừa sửa ô này thành: {now}.",

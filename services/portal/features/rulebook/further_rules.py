@@ -7,7 +7,7 @@ from functools import reduce
 from operator import getitem
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, get_args
 
-from services.portal.core.workspace.cells import Cell, Kind, Table, fields
+from services.portal.core.workspace.cells import Cell, Kind, Table, Threshold, fields
 from thidua.contracts.rulebook import TieStepV2
 
 if TYPE_CHECKING:
@@ -68,7 +68,7 @@ class RuleCells:
                 f"quy-dinh/{path}",
                 kind,
                 year.t(vietnamese, english),
-                (value["num"], value["den"]) if kind == "share" else value,
+                Threshold(**value) if kind == "share" else value,
                 options={code: year.formatter.label(name, code) for code in choices},
             )
         year.require(*(x for x in self.cells.values() if x.kind != "yes" and x.key in year.draft))
@@ -119,8 +119,13 @@ def folded_table(title: str, cells: Sequence[Cell], download: str) -> Table:
 
 
 def with_share(share: dict[str, Any], cell: Cell) -> dict[str, Any]:
-    """Return *share* with the fraction in *cell*, if that has one."""
-    return share | (dict(zip(("num", "den"), cell.value, strict=True)) if cell.value else {})
+    """Return *share* with the fraction and the comparison in *cell*, as far as that has them."""
+    if cell.value is None:
+        return share
+    changed = share | {"num": cell.value.num, "den": cell.value.den}
+    if cell.value.op not in {None, Threshold(**share).op}:
+        changed["op"] = cell.value.op
+    return changed
 
 
 def _locate(data: Mapping[str, Any], path: str) -> tuple[Any, str]:

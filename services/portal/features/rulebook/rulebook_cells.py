@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import KEEPS_RULEBOOK_KEY
 from services.portal.core.field_names import dumped_field
-from services.portal.core.workspace.cells import Cell, Kind, format_value
+from services.portal.core.workspace.cells import Cell, Kind, Threshold, format_value
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.criteria_cells import CriteriaCells
@@ -233,7 +233,9 @@ class RulebookCells:
     def _setting_cells(self, year: YearEditor) -> Settings:
         t, cell, voting = year.t, partial(self._setting, year), self._rules["voting"]
         required = {"registration": True, "pledge": True, **self._rules["requirements"]}
-        shares = {_share(question["threshold"]) for question in voting["questions"]}
+        shares = {Threshold(**question["threshold"]) for question in voting["questions"]}
+        if len(shares) > 1:
+            shares = {share._replace(op=None) for share in shares}
         return Settings(
             cell(
                 "quy-che/buoc-diem",
@@ -252,7 +254,7 @@ class RulebookCells:
                 "quy-che/tuc-so",
                 "share",
                 t("Tỷ lệ đơn vị phải dự họp", "Share of members that must attend"),
-                _share(voting["quorum"]),
+                Threshold(**voting["quorum"]),
                 is_required=True,
             ),
             cell(
@@ -361,7 +363,3 @@ class RulebookCells:
             "voting": voting | {"quorum": quorum, "questions": questions},
             "by_hands": [about for about in abouts if about not in by_paper],
         }
-
-
-def _share(share: dict[str, Any]) -> tuple[int, int]:
-    return share["num"], share["den"]

@@ -45,7 +45,7 @@ async def test_the_review_lists_the_values_that_the_user_did_not_enter_and_no_ot
         ("phieu/co-bo/0/phat-ra", "4"),
         ("hoi-nghi/gio", "08:00"),
         ("du-hop/DD", "Có mặt"),
-        ("quy-che/tuc-so", "2/3"),
+        ("quy-che/tuc-so", "≥ 2/3"),
         ("chuc-vu-ky/AA", "Giám đốc"),
         ("ngay-cham/AA", day("20/11")),
     }
