@@ -191,7 +191,8 @@ class _CriteriaReader:
         """Whether a question about a criterion makes the sums meaningless."""
 
     def read(self) -> ParsedCriteria:
-        self._ask_about_numbers()
+        if not self._source.confirm_unknown_numbers():
+            self._is_doubtful = True
         self._remove_bonus_and_penalties(self._root, 1)
         self._account.use(*(self._source[node].points_cell for node in self._walk(self._root)))
         self._read_bonus_column()
@@ -216,21 +217,6 @@ class _CriteriaReader:
     def _ask(self, problem: Problem) -> None:
         self._is_doubtful = True
         self._account.ask(problem)
-
-    def _ask_about_numbers(self) -> None:
-        """Ask once about the row numbers that give their rows no place in the outline."""
-        cells = [item.number_cell for item in self._source.items if item.has_unknown_number]
-        numbers = dict.fromkeys(f"“{quoted(cell.single_line_text)}”" for cell in cells)
-        listed = shorten(", ".join(numbers), _MAX_NAME, placeholder="…")
-        for cell in cells:
-            problem = cell.problem(
-                f"Chưa đọc được số thứ tự {listed}. Hãy bấm vào ô và đánh số như I, 1.2 hoặc a). Dòng không có số được xếp vào mục có số ở trên, nếu có.",
-                f"The row number {listed} is not recognised. Press its cell and number it like I, 1.2 or a). A row without a number belongs to any numbered row above it.",
-            )
-            if not self._account.confirm(
-                problem, "Coi như không có số", "Read it without a number", is_safe=False
-            ):
-                self._is_doubtful = True
 
     def _remove_bonus_and_penalties(self, parent: Node, depth: int) -> None:
         """Remove the sections for bonus and penalty points, which are awarded separately and not self-assessed."""

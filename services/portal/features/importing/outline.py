@@ -6,6 +6,7 @@ import re
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
+from textwrap import shorten
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.portal.core.tables.account import SIGNATURE
@@ -28,6 +29,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.numbering import Node
     from services.portal.core.tables.tables import Row, Table
 
+_MAX_LISTED: Final = 300
 CODE: Final = NUMBER._replace(headings=f"ma tieu chi, ma tc, ma so, ma, {NUMBER.headings}, code")
 NAME: Final = ColumnSpec(
     "name",
@@ -471,6 +473,23 @@ class CriteriaOutline:
                 item, parts, is_heading=item.name.isupper() if is_heading is None else is_heading
             )
         return item
+
+    def confirm_unknown_numbers(self) -> bool:
+        """Ask once about the row numbers that give their rows no place in the outline, and return whether none is in doubt."""
+        cells = [item.number_cell for item in self.items if item.has_unknown_number]
+        numbers = dict.fromkeys(f"“{quoted(cell.single_line_text)}”" for cell in cells)
+        listed = shorten(", ".join(numbers), _MAX_LISTED, placeholder="…")
+        is_settled = True
+        for cell in cells:
+            problem = cell.problem(
+                f"Chưa đọc được số thứ tự {listed}. Hãy bấm vào ô và đánh số như I, 1.2 hoặc a). Dòng không có số được xếp vào mục có số ở trên, nếu có.",
+                f"The row number {listed} is not recognised. Press its cell and number it like I, 1.2 or a). A row without a number belongs to any numbered row above it.",
+            )
+            if not self.account.confirm(
+                problem, "Coi như không có số", "Read it without a number", is_safe=False
+            ):
+                is_settled = False
+        return is_settled
 
     def _place(self, item: Item, parts: tuple[str, ...], *, is_heading: bool) -> None:
         path = self.outline.path

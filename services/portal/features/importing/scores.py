@@ -93,6 +93,7 @@ class Scores:
 
     def read(self, sheet: Sheet) -> None:
         """Add a sheet's values."""
+        sheet.source.confirm_unknown_numbers()
         codes = match_lines(sheet.source, self.table)
         scored = {
             item for cells in sheet.cells.values() for item, cell in cells.items() if cell.text

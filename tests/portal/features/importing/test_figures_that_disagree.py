@@ -123,3 +123,14 @@ def test_an_unknown_row_number_is_asked_about_and_no_sum_is_blamed(number):
     [doubt] = review_of(read_criteria, source).doubts.values()
     assert f"“{number}”" in doubt.problem.vi
     assert not doubt.guess
+
+
+def test_a_score_sheet_asks_about_an_unknown_row_number_and_blames_no_sum():
+    source = """TT|Nội dung|Điểm chuẩn|Sở Tài chính|Sở Xây dựng
+    1|Thu ngân sách|60|55|33
+    {}|Cải cách hành chính|40|39|27
+    |Tổng cộng|100|94|60"""
+    [doubt] = review_of(scores, source.format("1bis")).doubts.values()
+    assert "“1bis”" in doubt.problem.vi
+    assert not doubt.guess
+    assert not review_of(scores, source.format("2")).doubts
