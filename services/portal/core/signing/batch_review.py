@@ -12,6 +12,7 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
+from services.portal.core.signing.class_warnings import class_warnings
 from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.salary_warnings import salary_warnings
 from services.portal.core.signing.timing_warnings import timing_warnings
@@ -93,6 +94,7 @@ def render_batch_review(
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
         salary_warnings=list(salary_warnings(request, plan.ledger, envelopes)),
+        class_warnings=list(class_warnings(request, plan.ledger, envelopes)),
         untimely=timing_warnings(request, plan.ledger, envelopes),
         rule_changes=changes_since_last_year(request, plan.ledger, envelopes),
         **context,

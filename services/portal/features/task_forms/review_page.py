@@ -38,6 +38,7 @@ from services.portal.core.forms.form_parsing import (
 from services.portal.core.forms.forms import FormBuilder, iter_field_labels, selected_options
 from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
+from services.portal.core.signing.class_warnings import class_warnings
 from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.salary_warnings import salary_warnings
 from services.portal.core.signing.timing_warnings import timing_warnings
@@ -173,6 +174,7 @@ def render_review(
             *exemption_warnings(
                 desk_request.formatter, desk_request.ledger, tried.ledger, event.subject
             ),
+            *class_warnings(desk_request, tried.ledger, [envelope]),
             *salary_warnings(desk_request, tried.ledger, [envelope]),
             *report_warnings(desk_request, pages.live, tried.ledger, [envelope]),
             *signing_warnings(

@@ -84,3 +84,20 @@ async def test_the_form_starts_from_last_year_and_its_review_names_the_missing_c
     [event] = html.fromstring(review.text).xpath("//@data-event")
     assert json.loads(event)["data"]["voting"]["quorum"]["num"] == 3
     assert ["xếp loại" in row[0] for row in differences(review)] == [True, True]
+
+
+async def test_the_review_warns_if_another_total_inherits_the_class_thresholds(tmp_path):
+    classes = {"xep-loai/+1/ten": "Xuất sắc", "xep-loai/+1/tu": "90"}
+    office = await after_conference(tmp_path, more=OWN_RULES | classes)
+    await office.sign({KEPT: ""}, NEXT)
+    doubled = {"quy-che/bang-diem": scoring_table(("1", 120), ("2", 80))}
+    warning = "các mức xếp loại vẫn như năm trước"
+    review = await office.post("", doubled, NEXT)
+    assert f"từ 100 thành 200, nhưng {warning} (từ 90 điểm)" in review.text
+
+    shown = await office.values("quy-che", doubled, NEXT)
+    [least] = (key for key, text in shown.items() if key.endswith("/tu") and text == "90")
+    for draft in (IMPORTED, doubled | {least: "180"}):
+        review = await office.post("", draft, NEXT)
+        assert differences(review)
+        assert warning not in review.text

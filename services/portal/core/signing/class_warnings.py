@@ -1,0 +1,52 @@
+"""The warning that a year keeps last year's class thresholds although its scoring table has another total."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from services.portal.core.workspace.cells import format_value
+from services.units import queries as units
+from thidua.contracts._subject import parse_subject
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+    from decimal import Decimal
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+
+
+def class_warnings(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[str]:
+    """Warn for each year in which *envelopes*, which lead to the state *after*, bring this about."""
+    subjects = {one["subject"] for one in envelopes}
+    for cycle in sorted(one for one in subjects if parse_subject(one).is_cycle):
+        totals = _totals_with_same_thresholds(after, cycle)
+        if totals is None or totals == _totals_with_same_thresholds(request.ledger, cycle):
+            continue
+        old, new = (format_value("number", total) for total in totals)
+        listed = "; ".join(format_value("number", least) for least in _thresholds(after, cycle))
+        yield request.formatter.t(
+            f"Tổng điểm đổi từ {old} thành {new}, nhưng các mức xếp loại vẫn như năm trước (từ {listed} điểm). Hãy xem lại bảng Xếp loại ở thẻ Quy chế.",
+            f"The total changes from {old} to {new}, but the classes keep last year's thresholds ({listed}). Check the classes on the Rules tab.",
+        )
+
+
+def _totals_with_same_thresholds(ledger: Ledger, cycle: str) -> tuple[Decimal, Decimal] | None:
+    frame = ledger.frame(cycle)
+    old = ledger.frame(frame.before).rulebook
+    new = frame.rulebook
+    if old is None or new is None or old.scoring.total == new.scoring.total:
+        return None
+    thresholds = _thresholds(ledger, cycle)
+    if not thresholds or thresholds != _thresholds(ledger, frame.before):
+        return None
+    return old.scoring.total, new.scoring.total
+
+
+def _thresholds(ledger: Ledger, cycle: str) -> list[Decimal]:
+    adopted = units.adopted_classes(ledger.units, cycle)
+    if adopted is None:
+        return []
+    return [one.least for one in adopted.classes if one.least]
