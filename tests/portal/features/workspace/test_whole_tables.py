@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.portal.features.conference.hall import open_first_vote, ranked_cluster
 from tests.portal.features.workspace.grid_page import YEAR, cell, finish, open_tab
-from tests.portal.features.workspace.office import CYCLE, SET_UP, day, new_cluster, scores
+from tests.portal.features.workspace.office import CYCLE, RANKED, SET_UP, day, new_cluster, scores
 
 pytestmark = pytest.mark.page
 
@@ -55,3 +55,19 @@ def test_a_phone_shows_every_candidate_in_the_table_of_hands(page, tmp_path):
         assert hands.evaluate_all(RIGHT_EDGE) <= 360
         # The screen would report that its server has stopped.
         page.close()
+
+
+def test_paper_has_a_whole_summary_and_the_marks_that_its_legend_explains(page, tmp_path):
+    office = new_cluster(tmp_path)
+    summary = "\n".join(f"Đoạn {number}." for number in range(6))
+    report = {"bao-cao/yearly/AA/ngay": day("1/11"), "bao-cao/yearly/AA/tom-tat": summary}
+    finish(office.sign(RANKED | report))
+    with office.desk as desk:
+        open_tab(page, desk, "bao-cao")
+        page.emulate_media(media="print")
+        assert summary in page.locator("main").inner_text()
+        assert page.locator(".sheet :is(textarea, [type=file]):visible").count() == 0
+        for mark in (".legend", "td.recorded"):
+            expect(page.locator(mark).first).to_have_css("print-color-adjust", "exact")
+        page.goto(desk.url(f"/nam/{CYCLE}/xep-hang"))
+        expect(page.locator(".dots figcaption")).to_have_css("print-color-adjust", "exact")
