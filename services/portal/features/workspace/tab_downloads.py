@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING
 
 from services.portal.core.rendering.downloads import FileTable, file_text, file_value
-from services.portal.core.rendering.fragments import figure, join
+from services.portal.core.rendering.fragments import LINE_BREAK, figure, join, separated
 
 if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell, Row, Table
@@ -44,7 +44,9 @@ class TabDownload:
 
     def _value(self, cell: Cell) -> spreadsheets.Cell:
         shown, value = cell.display(cell.text) or cell.placeholder, cell.value
-        if cell.kind == "day" and isinstance(value, date):
+        if cell.kind == "text":
+            shown = separated(shown.split("\n"), LINE_BREAK)
+        elif cell.kind == "day" and isinstance(value, date):
             shown = figure(shown, value)
         elif cell.kind in {"number", "whole"} and isinstance(value, Decimal | int):
             if value == int(value):

@@ -20,7 +20,7 @@ from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_tables import Column, PageTable
 from services.reporting.columns import DESCRIPTION_KEY, METADATA
 from tests.portal.features.workspace.office import CYCLE as OFFICE_CYCLE
-from tests.portal.features.workspace.office import SET_UP, day, new_cluster
+from tests.portal.features.workspace.office import RANKED, SET_UP, day, new_cluster
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding
@@ -305,3 +305,17 @@ def test_a_wide_table_is_printed_in_groups_that_repeat_its_row_headings():
         assert group.page_rows()[0].text.split() == ["voter", *others]
         printed += others
     assert printed == names
+
+
+async def test_downloads_keep_a_summarys_paragraphs_and_each_verdict(tmp_path):
+    office = new_cluster(tmp_path)
+    summary = "Đoạn một.\nĐoạn hai."
+    report = {"bao-cao/yearly/AA/ngay": day("1/11"), "bao-cao/yearly/AA/tom-tat": summary}
+    await office.sign(RANKED | report)
+    year = f"/nam/{OFFICE_CYCLE}"
+    assert summary in (await office.client.get(f"{year}/bao-cao?bang=bao-cao.csv")).text
+
+    head, first, *_ = rows_of(await office.client.get(f"{year}/xep-hang?bang=dieu-kien.csv"))
+    count = len(head) // 2
+    assert head[-count:] == [f"Kết luận: {title}" for title in head[1:-count]]
+    assert "được xét" in first[-count:]
