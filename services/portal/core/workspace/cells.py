@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.workspace.recorded import RecordedItem
     from thidua.contracts import EventData
+    from thidua.contracts.base import Deadline
 
 Kind = Literal[
     "line", "text", "number", "whole", "day", "time", "share", "yes", "choice", "file", "data"
@@ -88,6 +89,8 @@ class Cell:
     is_changed: bool = False
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
+    deadline: Deadline | None = None
+    """The deadline of the step that it dates. The review warns if an assumed date misses it."""
     declined_text: str = ""
     """The suggested text, if the user cleared it or put the recorded one back."""
     needs_event: bool = True

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.workspace.assumed_dates import with_deadline
 from services.portal.core.workspace.cells import Cell, is_row_filled, stored_file
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
@@ -234,6 +235,7 @@ class Dossier:
         )
         label = f"{name}: {t('ngày gửi hồ sơ', 'dossier sent on')}"
         day = year.date_cell(f"{key}/ngay", label, unit, old, submission.day)
+        day = with_deadline(year, day, unit, "dossier")
         self.day = year.declare(replace(day, lock_reason=day.lock_reason or lock))
 
     def _recorded_file(self, kind: str) -> object:

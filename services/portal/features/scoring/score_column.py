@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
+from services.portal.core.workspace.assumed_dates import with_deadline
 from services.portal.core.workspace.cells import Cell, format_value, stored_file
 from services.portal.core.workspace.editor import ANSWER_LENGTH, OFFICER
 from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
@@ -171,7 +172,8 @@ class Sheet:
         label = (
             f"{year.formatter.name(unit)}: {t('ngày nhận bảng tự chấm', 'self-score received on')}"
         )
-        self.received = year.date_cell(f"ngay-tu-cham/{unit}", label, unit, old, scored_on)
+        received = year.date_cell(f"ngay-tu-cham/{unit}", label, unit, old, scored_on)
+        self.received = with_deadline(year, received, unit, "yearly_report")
 
     def _computed_cell(self, year: YearEditor, code: str, lock: str) -> Cell:
         mark, cell = self._marks.get(code), self.cells.get(code)

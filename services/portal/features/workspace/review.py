@@ -11,6 +11,7 @@ from fastapi.responses import JSONResponse
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
 from services.portal.core.signing.timing_warnings import timing_warnings
+from services.portal.core.workspace.assumed_dates import lateness_warnings
 from services.portal.core.workspace.cells import Table
 from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
 from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY
@@ -48,6 +49,7 @@ class _Review:
             *((c.label, c.display(c.recorded_text), "") for c in planned.planner.removed),
         ]
         assumed = planned.planner.assumptions
+        notes += lateness_warnings(year, (cell for cell, _ in assumed))
         self.assumed = _by_tab(year, [pair for pair in assumed if not pair[0].is_copy])
         self.copied = [pair for pair in assumed if pair[0].is_copy]
         self.effects = [note for note in notes if isinstance(note, Table)]

@@ -15,6 +15,7 @@ from tests.portal.features.workspace.office import (
     SET_UP,
     day,
     new_cluster,
+    scores,
 )
 from tests.portal.features.workspace.year_end import DECIDED, MET, YEAR, votes
 from thidua.clock import LOCAL
@@ -160,3 +161,16 @@ async def test_a_suggested_value_that_the_user_clears_is_listed_as_a_change(
     opening = {"quy-che/can-cu": "Quyết định số 1", "lanh-dao/0": "BB", "lanh-dao/1": "CC"}
     assert await listed(opening) == []
     assert await listed(opening | {key: ""}) == [suggested, "–"]
+
+
+async def test_the_review_warns_if_an_assumed_date_makes_a_step_late(office):
+    async def warnings(draft):
+        page = html.fromstring((await office.post("", draft)).raise_for_status().text)
+        return page.xpath("//p[not(ancestor::details)]/text()[contains(., 'Ngày điền sẵn')]")
+
+    draft = RANKED | scores("tu-cham", AA=(50, 30), BB=(55, 35))
+    [warning] = await warnings(draft | {"ngay-tu-cham/BB": day("18/11")})
+    assert f"{day('20/11')} đã quá hạn {day('15/11')}" in warning
+    assert "Đơn vị AA" in warning
+    assert "Đơn vị BB" not in warning
+    assert await warnings(draft | {"han/yearly_report": day("20/11")}) == []
