@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.portal.core.workspace.cells import format_value
 from services.units import queries as units
 from thidua.contracts._subject import parse_subject
 
@@ -25,8 +24,10 @@ def class_warnings(
         totals = _totals_with_same_thresholds(after, cycle)
         if totals is None or totals == _totals_with_same_thresholds(request.ledger, cycle):
             continue
-        old, new = (format_value("number", total) for total in totals)
-        listed = "; ".join(format_value("number", least) for least in _thresholds(after, cycle))
+        old, new = (request.formatter.points(str(total)) for total in totals)
+        listed = "; ".join(
+            request.formatter.points(str(least)) for least in _thresholds(after, cycle)
+        )
         yield request.formatter.t(
             f"Tổng điểm đổi từ {old} thành {new}, nhưng các mức xếp loại vẫn như năm trước (từ {listed} điểm). Hãy xem lại bảng Xếp loại ở thẻ Quy chế.",
             f"The total changes from {old} to {new}, but the classes keep last year's thresholds ({listed}). Check the classes on the Rules tab.",

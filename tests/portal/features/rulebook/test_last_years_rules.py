@@ -93,7 +93,7 @@ async def test_the_review_warns_if_another_total_inherits_the_class_thresholds(t
     doubled = {"quy-che/bang-diem": scoring_table(("1", 120), ("2", 80))}
     warning = "các mức xếp loại vẫn như năm trước"
     review = await office.post("", doubled, NEXT)
-    assert f"từ 100 thành 200, nhưng {warning} (từ 90 điểm)" in review.text
+    assert f"từ 100,0 thành 200,0, nhưng {warning} (từ 90,0 điểm)" in review.text
 
     shown = await office.values("quy-che", doubled, NEXT)
     [least] = (key for key, text in shown.items() if key.endswith("/tu") and text == "90")
