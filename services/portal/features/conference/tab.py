@@ -138,7 +138,7 @@ def _undated_table(year: YearEditor, session: Session) -> Table:
 
 
 def _general_table(year: YearEditor, session: Session, approved: Cell | None) -> Table:
-    notes = []
+    notes: list[str] = []
     for one in list_conferences(year.request.read, year.cycle):
         if one.conference != session.name:
             notes += _votes_of_other_conference(year, one)
