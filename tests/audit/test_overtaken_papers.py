@@ -99,6 +99,10 @@ def reports(archive, facts, tmp_path_factory):
         details = Details({"BGPB/quyet-dinh/bang-khen-bo/ngay": day})
         dated = made_before(b.CouncilVoted, "quyet-dinh", details=details)
         change_red_line(dated("bang-khen-bo"), folder / f"{name}.docx")
+    document = docx.Document(honest / "signed-draft.docx")
+    for text in document.element.xpath("//w:t"):
+        text.text = text.text.replace("ngày …… tháng …… năm ……", "ngày 20 tháng 05 năm 2021")
+    document.save(false / "written-date.docx")
     recorded = made_before(b.AwardRevoked, "quyet-dinh")
     change_red_line(recorded("co-bo"), honest / "in-force.docx")
     change_red_line(recorded("bang-khen-bo"), honest / "recorded.docx")
@@ -130,7 +134,14 @@ def findings(report):
 
 def test_a_decision_that_the_log_rejected_or_made_otherwise_does_not_pass(reports):
     _, report = reports
-    names = ["dearer.docx", "hidden-line.docx", "postdated.docx", "refused.docx", "rejected.docx"]
+    names = [
+        "dearer.docx",
+        "hidden-line.docx",
+        "postdated.docx",
+        "refused.docx",
+        "rejected.docx",
+        "written-date.docx",
+    ]
 
     assert (report.exit_code, report.verified.holds) == (9, True)
     assert findings(report) == {name: [True] for name in names}

@@ -89,7 +89,7 @@ class _LogInspection:
         )
         review = DecisionReview(self._read, facts, position, blanks)
         return rebuilt._replace(
-            overtaken=tuple(review.overtaken(found.document, is_draft=is_draft))
+            overtaken=tuple(review.overtaken(found.document.grants, is_draft=is_draft))
         )
 
     def changes_after(self, position: int, cycle: str | None) -> tuple[Change, ...]:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
+from datetime import date
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.reporting.projections.awards.award_queries import read_awards
@@ -19,14 +21,14 @@ from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
-    from datetime import date
 
-    from services.portal.core.documents.blocks import Grant, OfficialDocument
+    from services.portal.core.documents.blocks import Grant
     from services.reporting.snapshot import ReadSnapshot
     from services.tools.auditing.facts import CycleEvents
     from thidua.audit._paper_differences import FilledBlank
 
 _WITHDRAWN: Final = both("đã được rút lại hoặc hủy bỏ", "withdrawn or annulled")
+_DATE: Final = re.compile(r"(\d\d?)\D+(\d\d?)\D+(\d{4})")
 _FIGURE: Final = re.compile(r"[0-9]{1,3}(?:[., ][0-9]{3}){1,4}|[0-9]{1,15}")
 
 
@@ -49,14 +51,15 @@ class DecisionReview:
         written = "; ".join(blank.text for blank in blanks if blank.is_amount)
         self._written = {int(re.sub(r"\D", "", one)) for one in _FIGURE.findall(written)}
         """The amounts that were written over the paper's dots."""
+        self._dated = max(_dates_in(blanks), default=date.min)
 
-    def overtaken(self, document: OfficialDocument, *, is_draft: bool) -> Iterator[Overtaken]:
+    def overtaken(self, grants: Sequence[Grant], *, is_draft: bool) -> Iterator[Overtaken]:
         """Yield a finding for each grant that the log no longer supports."""
-        for grant in document.grants:
+        for grant in grants:
             find = self._award_outcome
             if grant.commendation is not None:
                 find = self._commendation_outcome
-            was_recorded = grant.is_recorded or self._was_recorded_later(grant, document.day)
+            was_recorded = grant.is_recorded or self._was_recorded_later(grant)
             outcome = find(grant, was_recorded=was_recorded)
             if outcome is None:
                 continue
@@ -116,13 +119,13 @@ class DecisionReview:
             return not self._written or reward in self._written
         return grant.amount == reward
 
-    def _was_recorded_later(self, grant: Grant, dated: date | None) -> bool:
+    def _was_recorded_later(self, grant: Grant) -> bool:
         """Return whether the log has had the grant as it stands at any time since the paper was made."""
         for one in self._facts.history:
             data = one.data
             if one.position <= self._position or one.event.subject != self._facts.cycle:
                 continue
-            if dated and dated > local_day(one.event.rx):
+            if self._dated > local_day(one.event.rx):
                 continue  # An entry cannot be the record of a later decision.
             if isinstance(data, AwardDecidedV2) and grant.commendation is None:
                 recipient = grant.recipient
@@ -140,6 +143,17 @@ class DecisionReview:
         if amount is None:
             return text
         return concat(text, both(f", {display_number(amount)} đồng", f", {amount:,} đồng"))
+
+
+def _dates_in(blanks: Sequence[FilledBlank]) -> list[date]:
+    """Return the dates that were typed at the desk or written over the paper's dots."""
+    dates = []
+    for blank in blanks:
+        if blank.is_date and (found := _DATE.search(blank.text)):
+            day, month, year = map(int, found.groups())
+            with suppress(ValueError):
+                dates.append(date(year, month, day))
+    return dates
 
 
 def _label(table: str, code: str) -> str:

@@ -220,7 +220,11 @@ class BlankSearch:
                 texts = [" / ".join(texts)]
             for text in texts:
                 yield FilledBlank(
-                    blank.label, text.rstrip(".;"), blank.kind == "amount", blank.kind == "text"
+                    blank.label,
+                    text.rstrip(".;"),
+                    blank.kind == "amount",
+                    blank.kind == "text",
+                    is_date=blank.kind == "day",
                 )
 
 

@@ -44,6 +44,7 @@ class FilledBlank(NamedTuple):
     """Whether the blank is one for running text, and not for one line."""
     statements: tuple[str, ...] = ()
     """Its sentences that name a unit, an award or an amount."""
+    is_date: bool = False
 
     @property
     def printed_length(self) -> int:
