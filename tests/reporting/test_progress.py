@@ -132,10 +132,14 @@ def test_a_step_that_the_year_passed_over_is_neither_done_nor_next():
     assert pending(overdue, "pledge-sent") == [(True, True)]
 
 
-@pytest.mark.parametrize("settled", [{"milestones": {"ranking": RX}}, {"is_closed": True}])
-def test_a_settled_year_awaits_only_the_steps_that_a_rule_or_a_deadline_asks_for(settled):
+def test_a_closed_year_awaits_no_step_of_a_unit_because_the_judges_accept_none():
+    assert progress("2020-12-01", required={"pledge"}).next
+    assert progress("2020-12-01", required={"pledge"}, is_closed=True).next == []
+
+
+def test_a_ranked_year_awaits_only_the_steps_that_a_rule_or_a_deadline_asks_for():
     def awaited(**records):
-        board = progress("2020-12-01", **settled, **records)
+        board = progress("2020-12-01", milestones={"ranking": RX}, **records)
         return {step.step for step in board.next if step.units} - {"dossier"}
 
     assert awaited() == set()

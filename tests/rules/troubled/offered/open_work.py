@@ -41,7 +41,11 @@ _NEEDS = {
     "score-sheet-submitted": ["rulebook-adopted", "participation-registered"],
     "participation-registered": ["deadline-extended"],
     "cross-check-planned": ["rulebook-adopted"],
-    "cross-check-recorded": ["cross-check-planned", "score-sheet-submitted"],
+    "cross-check-recorded": [
+        "cross-check-planned",
+        "score-sheet-submitted",
+        "participation-registered",
+    ],
     "scoring-closed": ["cross-check-recorded", "scores-agreed", "protest-resolved"],
     "ranking-approved": ["scoring-closed", "scores-accepted", "conference-opened"],
     "cluster-report-submitted": ["ranking-approved"],
@@ -174,6 +178,8 @@ def _is_done(year, word, unit):
     if word in {"participation-registered", "score-sheet-submitted"}:
         units = {unit} - {None} or set(year.record.members())
         return units <= {event["unit"] for event in events}
+    if events and word in {"pledge-opened", "pledge-concluded"}:
+        return events[-1]["version"] == year.history.last("pledge-drafted")["version"]
     return bool(events)
 
 
