@@ -35,6 +35,10 @@ class History:
             self._events.remove(self._matching(word, item)[-1])
         self._events.append(_Event(word, data, self._acts))
 
+    def end_act(self):
+        """Keep what a deadline causes next from being withdrawn with the last act."""
+        self._acts += 1
+
     def all(self, word, **fields):
         return [event.data for event in self._matching(word, fields)]
 

@@ -55,6 +55,7 @@ class OfferedYear(Year):
                 envelope = json.loads(parse_jws(entry.jws).payload)
                 self.reached.add(envelope["type"].split(".")[2])
                 self.history.add(envelope, _corrected_item(envelope))
+        self.history.end_act()
         return answer
 
     def mornings(self):
