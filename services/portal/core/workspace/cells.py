@@ -34,7 +34,7 @@ Kind = Literal[
 NO_OPTIONS: Final[Mapping[str, str]] = MappingProxyType({})
 YES: Final = "yes"
 _BARE_SHARE: Final = re.compile(r"[\d\s/%]+")
-_COMPARISONS: Final = {"at-least": "≥ ", "more-than": "> ", None: ""}
+_COMPARISONS: Final = {"at-least": "≥", "more-than": ">", None: ""}
 _TIME: Final = re.compile(
     r"(\d{1,2})(?: ?(?::|h|g|giờ) ?(\d{1,2})?(?::00| ?phút)?)? ?(am|pm|sa|ch)?"
 )
@@ -97,6 +97,8 @@ class Cell:
     """False if its value takes effect although no fact lists it, as a template's does through what it suggests."""
     is_prose: bool = False
     """Whether a ``line`` holds sentences, so that pasted paragraphs stay in it, as they do in any ``text``."""
+    comparison: str = ""
+    """The sign of a recorded ``share``, which applies to any text that is a bare fraction."""
     is_wide_only: bool = False
     is_copy: bool = False
     """Whether it takes the value of another cell, its source, while it is blank. The other fields are for copies."""
@@ -114,6 +116,8 @@ class Cell:
             return "✓" if text else ""
         if self.kind == "file" and text:
             return "📎"
+        if self.comparison and _BARE_SHARE.fullmatch(text):
+            return f"{self.comparison} {text}"
         return self.options.get(text, "" if self.kind == "data" else text)
 
 
@@ -123,6 +127,11 @@ class Threshold(NamedTuple):
     num: int
     den: int
     op: str | None = "at-least"
+
+    @property
+    def sign(self) -> str:
+        """The comparison's symbol, or an empty string for a bare fraction."""
+        return _COMPARISONS[self.op]
 
 
 class ErrorMessage(NamedTuple):
@@ -227,7 +236,7 @@ def format_value(kind: Kind, value: Any) -> str:
         case "time":
             return f"{value:%H:%M}"
         case "share":
-            return f"{_COMPARISONS[value.op]}{value.num}/{value.den}"
+            return f"{value.sign} {value.num}/{value.den}".lstrip()
         case "yes":
             return YES
         case "file":

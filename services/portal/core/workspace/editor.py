@@ -342,6 +342,10 @@ class YearEditor:
         """
         # A dumped event holds its numbers as text.
         recorded = Decimal(recorded) if kind == "number" and recorded is not None else recorded
+        comparison = ""
+        if kind == "share" and recorded:
+            comparison = recorded.sign
+            recorded = recorded._replace(op=None)
         text, placeholder = format_value(kind, recorded), placeholder or default
         cell = Cell(
             text,
@@ -356,12 +360,15 @@ class YearEditor:
             recorded_item=recorded_item,
             needs_event=needs_event,
             is_prose=is_prose,
+            comparison=comparison,
         )
         if kind == "share" and self.is_editing and not lock_reason:
             hint = self.t(
                 "Gõ “từ 2/3” (≥) nếu vừa đủ tỷ lệ là đạt, “trên 2/3” (>) nếu phải vượt.",
                 "Type “at least 2/3” (≥) if the exact share is enough, or else “more than 2/3” (>).",
             )
+            if comparison:
+                hint = f"{self.t('Hiện là', 'Now')} {cell.display(text)}. {hint}"
             cell = replace(cell, note=hint)
         self._state.errors.pop(key, None)
         change = self.draft.get(key)
@@ -488,12 +495,8 @@ class YearEditor:
             expected = self.t(*EXPECTED[cell.kind][:2])
             self._state.errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
             return replace(cell, text=change.typed)
-        current_texts = {None, cell.recorded_text}
-        if cell.kind == "share" and cell.value:
-            # The drafts of earlier releases have the fraction alone.
-            current_texts.add(format_value("share", cell.value._replace(op=None)))
-            if value and value.op is None:
-                value = value._replace(op=cell.value.op)
+        if cell.kind == "share" and value and value.sign == cell.comparison:
+            value = value._replace(op=None)
         text = format_value(cell.kind, value)
         is_same_file = (
             cell.kind == "file" and value and cell.value and value.sha256 == cell.value.sha256
@@ -502,7 +505,7 @@ class YearEditor:
             return cell
         if cell.lock_reason:
             self._state.errors[cell.key] = ErrorMessage(cell.lock_reason)
-        elif change.base_text not in current_texts:
+        elif change.base_text not in {None, cell.recorded_text}:
             now = cell.display(cell.recorded_text) or self.t("để trống", "blank")
             message = self.t(
                 f"Người khác vừa sửa ô này thành: {now}.",

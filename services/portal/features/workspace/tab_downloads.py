@@ -33,7 +33,7 @@ class TabDownload:
         return table.with_remarks([*map(self._remarks, self.table.rows)], english=self.english)
 
     def _remarks(self, row: Row) -> list[str]:
-        notes = [cell.note for cell in row.cells]
+        notes = [cell.comparison or cell.note for cell in row.cells]
         if row.heading:
             notes.insert(0, row.hint)
         return [file_text(join(note)) for note in notes]
@@ -46,6 +46,8 @@ class TabDownload:
         shown, value = cell.display(cell.text) or cell.placeholder, cell.value
         if cell.kind == "text":
             shown = separated(shown.split("\n"), LINE_BREAK)
+        elif cell.comparison:
+            shown = cell.text
         elif cell.kind == "day" and isinstance(value, date):
             shown = figure(shown, value)
         elif cell.kind in {"number", "whole"} and isinstance(value, Decimal | int):

@@ -49,7 +49,7 @@ async def test_adopting_a_scoring_table_keeps_every_other_rule(authority, draft,
 
 async def test_prefilled_rules_count_only_once_the_chair_adopts_them(authority):
     chair = authority.unit("CC")
-    assert (await chair.values("quy-che", cycle=NEXT))["quy-che/tan-thanh"] == "> 2/3"
+    assert (await chair.values("quy-che", cycle=NEXT))["quy-che/tan-thanh"] == "2/3"
     assert "Tiêu chí 1" not in (await chair.client.get(f"/nam/{NEXT}/quy-che")).text
     assert await chair.sign({}, NEXT) == []
     assert await authority.sign({}, NEXT) == []

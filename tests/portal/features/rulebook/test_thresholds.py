@@ -15,9 +15,8 @@ KEY = "quy-che/tan-thanh"
 async def test_the_comparison_is_shown_before_it_counts(tmp_path, typed, shown, needed):
     office = new_cluster(tmp_path)
     await office.sign(SET_UP)
-    # As an earlier release stored it, with a bare fraction for the recorded value.
     draft = {KEY: Change(typed, "1/2")}
-    assert (await office.values("quy-che", draft))[KEY] == shown
+    assert "Hiện là > 1/2." in text_of((await office.post("/quy-che", draft)).text)
     assert shown in text_of((await office.post("", draft)).text)
 
     await office.sign(draft)
@@ -25,5 +24,8 @@ async def test_the_comparison_is_shown_before_it_counts(tmp_path, typed, shown, 
     assert {question.threshold.needed(12) for question in questions} == {needed}
     public = text_of((await office.client.get(f"/nam/{CYCLE}/quy-che")).text)
     assert f"để thông qua {shown}" in public
+    sign, fraction = shown.split()
+    download = await office.client.get(f"/nam/{CYCLE}/quy-che?bang=quy-che-3.csv")
+    assert f"để thông qua,{fraction},{sign}" in download.text
     assert await office.sign(draft) == []
     assert "Cần một tỷ lệ" in await office.obstacles({KEY: "từ 2/0"})
