@@ -11,6 +11,7 @@ from sqlalchemy.exc import DBAPIError
 from services.reporting.database import open_engine, write_transaction
 from services.reporting.projections.log.timeline import TIMELINE
 from services.reporting.projector import DatabaseUnavailableError, Projector
+from thidua.service.store_faults import StoreRefusedError
 from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -75,15 +76,22 @@ def test_a_fault_that_passes_is_none_that_halts(
     assert projector.position == 2
 
 
-@pytest.mark.parametrize("state", ["42P01", "23505", "XX001"])
+@pytest.mark.parametrize(
+    ("state", "raised"),
+    [("42P01", StoreRefusedError), ("23505", DBAPIError), ("XX001", DBAPIError)],
+)
 def test_a_fault_that_stays_is_no_database_that_is_away(
-    projector: Projector, year: Entries, monkeypatch: pytest.MonkeyPatch, state: str
+    projector: Projector,
+    year: Entries,
+    monkeypatch: pytest.MonkeyPatch,
+    state: str,
+    raised: type[Exception],
 ) -> None:
     def told(connection: Connection) -> None:
         connection.execute(text(f"DO $$ BEGIN RAISE EXCEPTION USING ERRCODE = '{state}'; END $$"))
 
     meeting(projector, monkeypatch, told)
-    with pytest.raises(DBAPIError):
+    with pytest.raises(raised):
         projector.apply(year.raw[:2])
     assert projector.position == 0
 
