@@ -162,7 +162,7 @@ def test_a_suspended_tab_neither_blocks_another_nor_overwrites_its_share(page, s
     assert all(read_entry(1, raw).is_recorded for raw in site.door.raw[site.start :])
 
 
-def test_a_refused_wake_lock_asks_for_a_tap(page, tmp_path):
+def test_a_refused_wake_lock_asks_for_a_tap(page, site, tmp_path):
     page.set_viewport_size({"width": 390, "height": 844})
     agree(page)
     page.add_init_script(WAKE_LOCK + ONLY_AFTER_A_TAP)
