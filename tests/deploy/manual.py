@@ -56,6 +56,7 @@ NOT_RUN: Final = {
     "thidua verify": "a command's name; an auditor runs it on a copy of the archive",
     "deploy/admin log invite --revoke KEY": "it needs a stolen key",
     "docker compose": "a command's name",
+    "docker image rm": "a command's name",
     "sudo chcon -R -t container_file_t deploy": "it needs SELinux",
     "docker compose down -v": "what nobody may do",
 }
