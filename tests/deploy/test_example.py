@@ -15,7 +15,9 @@ echo "$*" >> "$HERE/calls"
 case $* in
   "volume ls "*) printf '%s\n' thidua_archive ${VOLUMES:-} ;;
   "image ls "*) printf '%s\n' thidua ${IMAGES:-} ;;
-  "compose version" | *" --file - config "*) ;;
+  "compose version") ;;
+  # Like Compose, read the file: its writer would otherwise sometimes die of a closed pipe.
+  *" --file - config "*) cat > /dev/null ;;
   *)
     env >> "$HERE/variables"
     cat >> "$HERE/input"
