@@ -122,6 +122,11 @@ class PendingStep:
     empty: bool = False
     returned: bool = False
 
+    @property
+    def awaits_proposals(self) -> bool:
+        """Whether this is the dossier before the first proposal, when ``units`` lists all that may come to owe it."""
+        return self.step == "dossier" and not self.due
+
 
 @dataclass(frozen=True, slots=True)
 class Extension:

@@ -1064,3 +1064,23 @@
 2026-10-06 09:59:
   - SYT invitation-issued: {kid: VI/moi-3, owner: /units/VI, alg: EdDSA, spki: $spki VI/moi-3, proof: $proof VI/moi-3, days: 3}
   - SYT key-revoked: {kid: SYT/2, reason: Hết nhiệm kỳ}
+# A unit joins after the yearly report was due, and the ranking keeps its exemption.
+2026-10-09 10:00:
+  - SYT regulation-issued: {<<: *schools, year: 2026, basis: QĐ 147/QĐ-SYT, deadlines: {yearly_report: {date: 2026-10-07, kind: at-latest}}}
+  - SYT unit-registered: {unit: XU, name_vi: Trường Y Xuân, short_vi: Trường Xuân, kind: other, province: HV, valid_from: 2026-10-01, basis: QĐ 151}
+  - SYT membership-started: {cluster: K2, unit: XU, valid_from: 2026-10-08, basis: QĐ 148}
+  - SYT officer-carried-over: {office: chair, unit: RI, elected_on: 2026-10-08, basis: BB 149}
+  - RI rulebook-adopted:
+      <<: *first-rulebook
+      version: 2
+      adopted_on: 2026-10-09
+      basis: Quy chế 150/QC-K2
+      scoring: {total: 56, step: 1, criteria: [{code: 1, group: 1, name_vi: Nhiệm vụ chung, maximum: 50}, {code: 2, group: 2, name_vi: Báo cáo đúng hạn, maximum: 6, ladder: {report: yearly, steps: [{days: 0, points: 6}], beyond: 1}}]}
+      ties: [{by: report-date}, {by: conference}]
+  - RI scores-agreed: {unit: NA, scores: [{criterion: 1, points: 48}]}
+  - RI scores-agreed: {unit: PH, scores: [{criterion: 1, points: 46}]}
+  - RI scores-agreed: {unit: QU, scores: [{criterion: 1, points: 44}]}
+  - RI scores-agreed: {unit: RI, scores: [{criterion: 1, points: 42}]}
+  - RI scores-agreed: {unit: VI, scores: [{criterion: 1, points: 39}]}
+  - RI scores-agreed: {unit: XU, scores: [{criterion: 1, points: 37}]}
+  - RI scoring-closed: {}

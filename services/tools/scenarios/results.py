@@ -69,8 +69,8 @@ def describe_outcome(outcome: dict[str, Any], year: Scenario, language: Language
             f"Next year's chair: {chair}; deputies: {deputies}",
         ),
         t(
-            f"Chữ ký giao ước: {signatures}. Tiền thưởng: {reward.replace(',', '.')} đồng.",
-            f"Signatures of the pledge: {signatures}. Rewards: {reward} đồng.",
+            f"Chữ ký giao ước năm tới: {signatures}. Tiền thưởng: {reward.replace(',', '.')} đồng.",
+            f"Signatures of next year's pledge: {signatures}. Rewards: {reward} đồng.",
         ),
         t(
             f"Sổ có {entries} mục, {refused} bị từ chối. Số liệu dựng lại từ sổ: {'khớp' if is_equal else 'KHÔNG KHỚP'}.",

@@ -64,7 +64,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.rendering.fragments import Fragment, Part
     from services.reporting.outdated_marks import OutdatedResult
-    from services.reporting.progress import Cell, PendingStep
+    from services.reporting.progress import Board, Cell, PendingStep
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.snapshot import ReadSnapshot
@@ -223,11 +223,15 @@ class Formatter:
             return self.content_task_name(self.label("step", step.step))
         return self.label("step", step.step)
 
-    def all_owing(self, step: PendingStep) -> str:
-        """Return the words for a step that the board lists for every unit."""
-        if step.step == "dossier":
+    def owing_group(self, step: PendingStep, board: Board) -> str:
+        """Return the words for those who owe a step, or nothing if its units are to be named."""
+        if step.awaits_proposals:
             return self.t("các đơn vị được đề nghị khen thưởng", "the units proposed for an award")
-        return self.t("tất cả các đơn vị", "all units")
+        if not step.units:
+            return self.label("office", "chair")
+        if len(step.units) == len(board.rows) > 1:
+            return self.t("tất cả các đơn vị", "all units")
+        return ""
 
     def award_obstacle(self, award: Award) -> str:
         """Return why an undecided proposal cannot be awarded, or nothing."""

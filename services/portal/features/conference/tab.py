@@ -13,7 +13,7 @@ from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_parts import Votes
 from services.portal.features.scoring.tab import CLOSED_ON
 from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.ballot_queries import ballot_names, list_ballots
 from thidua.contracts import ballots as b
 from thidua.words.codes import Word
 
@@ -150,6 +150,7 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
                     f"The conference was adjourned and resumed on {day}; the presiding unit and the attendance are those of that sitting.",
                 )
             )
+    notes += _votes_without_meeting(year)
     if not approved:
         notes.append(
             year.t(
@@ -182,6 +183,15 @@ def _votes_of_other_conference(year: YearEditor, other: Conference) -> Iterator[
         f"Hội nghị ngày {day} đã biểu quyết: {names}; chủ trì và điểm danh của buổi đó có trong biên bản riêng.",
         f"The conference of {day} voted on: {names}. Its own minutes have its presiding unit and attendance.",
     )
+
+
+def _votes_without_meeting(year: YearEditor) -> Iterator[str]:
+    """Name the written votes, which the tab also shows under the conference's date."""
+    read = year.request.read
+    names = ballot_names(read, year.cycle, english=year.formatter.english)
+    written = [names[one.ballot] for one in list_ballots(read, year.cycle) if not one.conference]
+    if written:
+        yield f"{year.t('Biểu quyết không qua hội nghị', 'Voted on without a meeting')}: {'; '.join(written)}."
 
 
 def _attendance_table(year: YearEditor, session: Session) -> Table:

@@ -81,6 +81,7 @@ class Count:
         units: Iterable[str],
         old: RecordedItem[b.VoteRecorded] | None,
         *,
+        round_number: int,
         is_live: bool = False,
     ) -> None:
         t, data = year.t, old and old.data
@@ -91,7 +92,10 @@ class Count:
         self.is_retyped = year.is_typing_error or self._is_own
         """Whether a recorded count is corrected in place."""
         self.title = question_title(year, question.about)
-        self.title += f", {t('vòng', 'round')} {number + 1}" if number else ""
+        if round_number > 1:
+            self.title += f", {t('vòng', 'round')} {round_number}"
+        elif number:
+            self.title += f", {t('cuộc bỏ phiếu mới', 'new vote')}"
         self.units = list(dict.fromkeys(units))
         self.cells: list[Cell] = []
         self._key = f"phieu/{question.about}/{number}"

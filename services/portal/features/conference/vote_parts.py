@@ -43,7 +43,16 @@ class _Held:
         for number, ballot in enumerate(rounds):
             old = year.recorded.find(b.VoteRecorded, ballot=ballot.name)
             units = (*ballot.nominees, *(() if ballot.previous or old is None else state.members))
-            count = Count(year, session, question, number, units, old, is_live=old is None)
+            count = Count(
+                year,
+                session,
+                question,
+                number,
+                units,
+                old,
+                round_number=ballot.round,
+                is_live=old is None,
+            )
             self.steps.append((count, ballot))
             if decision := ballot.settled and year.recorded.find(b.TieDecided, ballot=ballot.name):
                 self.steps.append((Tie(year, session, ballot, number + 1, decision), ballot))
@@ -132,7 +141,15 @@ class Votes:
             old = rounds[number].old if number < len(rounds) else None
             obstacles = {candidate.unit: candidate.obstacle for candidate in vote.candidates}
             earlier = () if vote.previous or old is None else rounds[number].units
-            count = Count(year, session, question, number, (*obstacles, *earlier), old)
+            count = Count(
+                year,
+                session,
+                question,
+                number,
+                (*obstacles, *earlier),
+                old,
+                round_number=vote.round,
+            )
             ballot_name = session.state(year).unused_name("phieu")
             facts = partial(count.facts, ballot_name, item.for_year, vote.previous)
             yield Part(

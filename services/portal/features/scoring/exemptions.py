@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from services.reporting.projections.scoring.ranking_reasons import original_exemptions
 from services.reporting.projections.scoring.score_queries import read_exemptions
 from services.units import queries as units
 from thidua.deciding._exemption_text import describe_exemption
@@ -19,11 +20,14 @@ if TYPE_CHECKING:
 
 
 def exemptions_of_ranking(read: ReadSnapshot, ranking: Ranking | None) -> list[Exemption]:
-    """Return the exemptions in a ranking's rows, except in rows that no longer follow from the facts."""
-    if ranking is None or not ranking.newest or (ranking.outdated and not ranking.outdated_units):
+    """Return the exemptions in a ranking's rows, with later corrections only while the ranking still holds."""
+    if ranking is None:
         return []
-    current = {row.unit for row in ranking.rows}.difference(ranking.outdated_units)
-    return [one for one in read_exemptions(read, ranking.cycle) if one.unit in current]
+    if ranking.outdated:
+        exemptions = original_exemptions(read, ranking.cycle, ranking.version)
+    else:
+        exemptions = read_exemptions(read, ranking.cycle)
+    return [one for row in ranking.rows for one in exemptions if one.unit == row.unit]
 
 
 def exemption_sentence(formatter: Formatter, exemption: Exemption) -> str:

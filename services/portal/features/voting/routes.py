@@ -25,7 +25,10 @@ from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.outdated_marks import OutdatedResult
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.conference.conferences import list_conferences
-from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.officers.leadership import (
+    acting_officers,
+    offices_to_elect_again,
+)
 from services.reporting.projections.secret_ballots.secret_queries import upcoming_elections
 from services.reporting.projections.secret_ballots.tracker_search import (
     MIN_PREFIX_LENGTH,
@@ -93,6 +96,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "ballots": list_ballots(read, cycle),
                 "conferences": list_conferences(read, cycle),
                 "led": acting_officers(read, cycle),
+                "to_elect_again": offices_to_elect_again(read, cycle),
                 "nominations": list_nominations(read, cycle),
                 "ahead": upcoming_elections(read, cycle),
             }

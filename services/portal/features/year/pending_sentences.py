@@ -16,11 +16,7 @@ def outstanding_steps(s: Formatter, board: Board) -> Fragment:
     """Return the overdue steps if there are any, or else the next one."""
 
     def describe(step: PendingStep, deadline: str = "") -> Part:
-        who: Part = s.unit_links(step.units, board.cycle)
-        if not step.units:
-            who = s.label("office", "chair")
-        elif len(step.units) == len(board.rows) > 1:
-            who = s.all_owing(step)
+        who = s.owing_group(step, board) or s.unit_links(step.units, board.cycle)
         name = s.inline_label("step", step.step)
         if step.empty:
             name = s.content_task_name(name)

@@ -25,7 +25,10 @@ from services.reporting.projections.evidence.file_signatures import read_signatu
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.officers.leadership import (
+    acting_officers,
+    offices_to_elect_again,
+)
 from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch
 from services.reporting.projections.registry.members import read_leaving_days
@@ -101,6 +104,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "awards": read_awards(read, cycle).with_approved,
                 "officers": read_officers(read, cycle),
                 "led": acting_officers(read, cycle),
+                "to_elect_again": offices_to_elect_again(read, cycle),
                 "launch": find_campaign_launch(read, cycle),
                 "latest": timeline_entries(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
             }

@@ -21,6 +21,7 @@ from services.reporting.projection import Projection
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.officers import (
     officer_steps,
+    read_officers,
     read_officers_as_cycle_state,
 )
 from services.reporting.projections.registry.members import read_registry
@@ -122,6 +123,21 @@ def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> 
     if regulation := cycle_regulation(read, cycle):
         registry = replace(registry, regulations={frame.year: regulation})
     return officers_on(registry, frame, before, day or snapshot_day(read), read_judge_version(read))
+
+
+def offices_to_elect_again(read: ReadSnapshot, cycle: str) -> list[str]:
+    """Return the offices for which the members must hold a new election, because recognition was refused."""
+    is_refused = {
+        step.office: step.status == "refused"
+        for step in read_officers(read, cycle).history
+        # One deputy's recognition does not fill the other's seat.
+        if step.status != "recognised"
+    }
+    offices = [office for office in is_refused if is_refused[office]]
+    if offices and acting_officers(read, cycle).chair is None:
+        # Nobody could lead the election, so the authority appoints an officer.
+        return []
+    return offices
 
 
 def presiding_units(read: ReadSnapshot, cycle: str) -> dict[str, tuple[str | None, str | None]]:

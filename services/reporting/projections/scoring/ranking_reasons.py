@@ -2,21 +2,31 @@
 
 from __future__ import annotations
 
+from datetime import date
+from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.batch_snapshot import BatchSnapshot
 from services.reporting.columns import (
     code_column,
+    date_column,
     decimal_column,
     define_table,
     integer_column,
+    json_column,
     position_column,
     text_column,
 )
 from services.reporting.projection import Projection
-from services.reporting.projections.scoring.score_queries import computed_changes, findings_in_force
+from services.reporting.projections.scoring.score_queries import (
+    computed_changes,
+    findings_in_force,
+    read_exemptions,
+)
 from services.reporting.projections.scoring.scores import adjustments, deductions
 from thidua.contracts import units as u
+from thidua.contracts.base import format_points
+from thidua.deciding._points import Exemption
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -37,11 +47,33 @@ ranking_reasons = define_table(
     text_column("reason"),
     position_column(),
 )
+ranking_exemptions = define_table(
+    "ranking_exemptions",
+    "Thành viên mới được miễn xét thời hạn báo cáo, tại lúc lập từng bản xếp hạng",
+    "The reports whose deadlines did not count against new members in each ranking",
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    code_column("unit", key=True),
+    code_column("report", "loại báo cáo", "kind of report", key=True),
+    date_column("joined", "ngày trở thành thành viên", "first day as a member"),
+    date_column("due", "hạn nộp báo cáo", "last day for the report"),
+    json_column(
+        "points", "các tiêu chí và điểm đúng hạn", "criteria and their points for punctuality"
+    ),
+    date_column(
+        "day_in_ties", "ngày nộp được tính khi bằng điểm", "day of sending that counts in a tie"
+    ),
+)
 
 RANKING_REASONS = Projection(
-    "ranking-reasons", "Lý do của điểm xếp hạng", "Reasons in the ranking", 1, ranking_reasons
+    "ranking-reasons",
+    "Lý do của điểm xếp hạng",
+    "Reasons in the ranking",
+    2,
+    ranking_reasons,
+    ranking_exemptions,
 )
-"""It stores what two queries on the scores return, so a change to their results needs a new version."""
+"""It stores what three queries on the scores return, so a change to their results needs a new version."""
 
 Reasons = dict[str, list[dict[str, Any]]]
 """The changes to each unit's points."""
@@ -63,6 +95,39 @@ def _on_ranking_consolidated(
     for line in data.rows:
         for number, reason in enumerate(reasons.get(line.unit, ()), 1):
             rows.put(ranking_reasons, **key, unit=line.unit, number=number, **reason)
+    _store_exemptions(rows, key, read_exemptions(read, entry.subject))
+
+
+def _store_exemptions(rows: BufferedRows, key: dict[str, Any], exemptions: list[Exemption]) -> None:
+    for old in rows.where(ranking_exemptions, **key):
+        rows.delete(ranking_exemptions, *key.values(), old["unit"], old["report"])
+    for one in exemptions:
+        rows.put(
+            ranking_exemptions,
+            **key,
+            unit=one.unit,
+            report=one.report,
+            joined=one.joined.isoformat(),
+            due=one.due.isoformat(),
+            # A mapping would be stored sorted, and lose the order of the scoring table.
+            points=[[code, format_points(points)] for code, points in one.points.items()],
+            day_in_ties=one.day_in_ties and one.day_in_ties.isoformat(),
+        )
+
+
+def original_exemptions(read: ReadSnapshot, cycle: str, version: int) -> list[Exemption]:
+    """Return the exemptions that were in force when a ranking was made."""
+    return [
+        Exemption(
+            row["unit"],
+            row["report"],
+            date.fromisoformat(row["joined"]),
+            date.fromisoformat(row["due"]),
+            {code: Decimal(points) for code, points in row["points"]},
+            row["day_in_ties"] and date.fromisoformat(row["day_in_ties"]),
+        )
+        for row in read.rows(ranking_exemptions, cycle=cycle, version=version)
+    ]
 
 
 def current_reasons(read: ReadSnapshot, cycle: str, version: int) -> Reasons:
