@@ -1,4 +1,4 @@
-"""The warning that a year keeps last year's class thresholds although its scoring table has another total."""
+"""The warnings that a year's rules drop last year's classes, or keep their thresholds under another total."""
 
 from __future__ import annotations
 
@@ -21,6 +21,11 @@ def class_warnings(
     """Warn for each year in which *envelopes*, which lead to the state *after*, bring this about."""
     subjects = {one["subject"] for one in envelopes}
     for cycle in sorted(one for one in subjects if parse_subject(one).is_cycle):
+        if _lacks_classes(after, cycle) and not _lacks_classes(request.ledger, cycle):
+            yield request.formatter.t(
+                "Năm nay sẽ không có các mức xếp loại như năm trước. Muốn giữ, sau khi ký hãy đánh dấu ô “Giữ các mức xếp loại của năm trước” ở thẻ Quy chế.",
+                "This year will have no classes, unlike last year. To keep them, sign and then tick “Keep last year's classes” on the Rules tab.",
+            )
         totals = _totals_with_same_thresholds(after, cycle)
         if totals is None or totals == _totals_with_same_thresholds(request.ledger, cycle):
             continue
@@ -32,6 +37,14 @@ def class_warnings(
             f"Tổng điểm đổi từ {old} thành {new}, nhưng các mức xếp loại vẫn như năm trước (từ {listed} điểm). Hãy xem lại bảng Xếp loại ở thẻ Quy chế.",
             f"The total changes from {old} to {new}, but the classes keep last year's thresholds ({listed}). Check the classes on the Rules tab.",
         )
+
+
+def _lacks_classes(ledger: Ledger, cycle: str) -> bool:
+    """Return whether a year has a rulebook but no classes, although the year before had some."""
+    frame = ledger.frame(cycle)
+    if frame.rulebook is None or units.adopted_classes(ledger.units, cycle):
+        return False
+    return units.adopted_classes(ledger.units, frame.before) is not None
 
 
 def _totals_with_same_thresholds(ledger: Ledger, cycle: str) -> tuple[Decimal, Decimal] | None:

@@ -7,7 +7,7 @@ from itertools import zip_longest
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.names import slug
-from services.portal.core.workspace.cells import Cell, Heading, Row, Table, is_row_filled
+from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, is_row_filled
 from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
@@ -23,20 +23,30 @@ if TYPE_CHECKING:
 
 CLASSES: Final = "xep-loai"
 """A cell's key is this, the row, and ``ten`` for the name or ``tu`` for the least total."""
+KEEPS_CLASSES_KEY: Final = "quy-che/xep-loai-nhu-nam-truoc"
 _MAX_KEY_LENGTH: Final = 44
 
 
 class ClassCells:
-    """A row for each class, and rows for new ones. Those suggest last year's classes if its rulebook is kept."""
+    """
+    A row for each class, and rows for new ones.
+
+    Those suggest last year's classes if its rulebook is kept. A year that got its rulebook without them, as from the
+    rulebook's own form, has a box that brings them back.
+    """
 
     def __init__(self, year: YearEditor, basis: Basis, *, keeps_last_year: bool) -> None:
         t, old = year.t, year.recorded.find(ClassesAdopted)
-        earlier = units.adopted_classes(year.ledger.units, year.frame.before)
-        kept = earlier if keeps_last_year and old is None else None
+        self._earlier = _classes_to_offer(year) if old is None else None
+        self._reuse = Cell()
+        if self._earlier and basis.rulebook:
+            label = t("Giữ các mức xếp loại của năm trước", "Keep last year's classes")
+            self._reuse = year.cell(KEEPS_CLASSES_KEY, "yes", label, None, "")
+        kept = self._earlier if keeps_last_year or self._reuse.value else None
         model = old.data if old else kept
         self._old, self._basis = old, basis
         self._decided_by = model.decided_by if model else "cluster"
-        self._by = AUTHORITY if self._decided_by == "authority" else OFFICER
+        self._by = _adopting_role(self._decided_by)
         lock = year.lock_reason(self._by, old)
         self._title = t("Xếp loại", "Classes")
         self._labels = t("Tên loại", "Class"), t("Từ số điểm", "From a total of")
@@ -73,7 +83,7 @@ class ClassCells:
                 stem = slug(one.name_vi)[:_MAX_KEY_LENGTH]
                 stems[stem] += 1
                 add_row(f"{CLASSES}/{stem}-{stems[stem]}", one)
-        suggestions = kept.classes if kept and not lock else ()
+        suggestions = kept.classes if kept else ()
         for key, one in zip_longest(spare_keys(year, CLASSES, lock, len(suggestions)), suggestions):
             add_row(key, suggested=one)
         self._filled = [row for row in self._rows if is_row_filled(*row) and year.require(row[0])]
@@ -102,7 +112,7 @@ class ClassCells:
         }
         is_source = old is None or old.event.document == old.data.basis
         yield Fact(
-            [*(cell for row in self._rows for cell in row), self._document, self._day],
+            [*(cell for row in self._rows for cell in row), self._reuse, self._document, self._day],
             ClassesAdopted,
             self._by,
             values,
@@ -119,4 +129,38 @@ class ClassCells:
         )
         rows = [Row(f"{number}", cells) for number, cells in enumerate(self._rows, 1)]
         headings = [[*map(Heading, (year.t("TT", "No."), *self._labels))]]
-        return [Table(self._title, rows, headings, note, download=CLASSES)] if rows else []
+        if not rows:
+            return []
+        if self._earlier is None:
+            return [Table(self._title, rows, headings, note, download=CLASSES)]
+        listed = "; ".join(_describe(year, one) for one in self._earlier.classes)
+        last_year = f"{year.t('Năm trước', 'Last year')}: {listed}."
+        if self._reuse.key:
+            title = year.t("Xếp loại năm trước", "Last year's classes")
+            return [
+                fields(title, self._reuse, note=last_year),
+                Table(self._title, rows, headings, note, download=CLASSES),
+            ]
+        kept = year.t(
+            "Khi thông qua quy chế, các mức này được điền vào đây.",
+            "Adopting the rules fills these in here.",
+        )
+        return [Table(self._title, rows, headings, f"{last_year} {kept} {note}", download=CLASSES)]
+
+
+def _adopting_role(decided_by: str) -> str:
+    return AUTHORITY if decided_by == "authority" else OFFICER
+
+
+def _classes_to_offer(year: YearEditor) -> ClassesAdopted | None:
+    """Return last year's classes, if the editor may adopt them."""
+    earlier = units.adopted_classes(year.ledger.units, year.frame.before)
+    if earlier is None or year.lock_reason(_adopting_role(earlier.decided_by), None):
+        return None
+    return earlier
+
+
+def _describe(year: YearEditor, one: UnitClass) -> str:
+    if one.least is None:
+        return one.name_vi
+    return f"{one.name_vi} {year.t('từ', 'from')} {year.formatter.points(str(one.least))}"

@@ -84,6 +84,21 @@ async def test_the_form_starts_from_last_year_and_its_review_names_the_missing_c
     [event] = html.fromstring(review.text).xpath("//@data-event")
     assert json.loads(event)["data"]["voting"]["quorum"]["num"] == 3
     assert ["xếp loại" in row[0] for row in differences(review)] == [True, True]
+    assert "sẽ không có các mức xếp loại như năm trước" in review.text
+
+
+async def test_last_years_classes_are_shown_before_they_are_adopted(authority):
+    tab = await authority.unit("CC").client.get(f"/ban-lam-viec/CC/nam/{NEXT}/quy-che")
+    assert "Năm trước: Tốt từ 0" in tab.text
+
+
+async def test_a_year_that_got_its_rulebook_without_classes_can_still_keep_last_years(authority):
+    chair = authority.unit("CC")
+    assert await chair.sign({KEPT: "yes", "xep-loai/+0/ten": ""}, NEXT) == ["rulebook-adopted"]
+    assert await chair.sign({}, NEXT) == []
+
+    assert await chair.sign({"quy-che/xep-loai-nhu-nam-truoc": "yes"}, NEXT) == ["classes-adopted"]
+    assert "Tốt" in (await chair.values("quy-che", cycle=NEXT)).values()
 
 
 async def test_the_review_warns_if_another_total_inherits_the_class_thresholds(tmp_path):
