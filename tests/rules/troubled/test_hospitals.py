@@ -5,6 +5,9 @@ In January 2025 the deputy is refused recognition, and another is elected withou
 is downgraded, one hospital merges and another joins. After the conference, a deduction makes a second ranking.
 """
 
+import csv
+from io import StringIO
+
 import pytest
 
 from tests.rules.troubled.written_years import mails_between, site_on, text
@@ -51,6 +54,18 @@ async def test_a_new_election_is_no_further_round_of_the_conference(site):
 
     assert "Phó Trưởng khối 2025, cuộc bỏ phiếu mới" in page
     assert "Biểu quyết không qua hội nghị: Phó Trưởng khối năm 2025, lần 2" in page
+
+
+async def test_the_conference_page_has_the_votes_that_were_cast_in_the_hall(site):
+    assert "BV Phổi Thông Xanh | 5 | ✓ Đạt | 4" in await text(site, f"{YEARS}/2024/hoi-nghi")
+
+
+async def test_a_download_of_the_board_has_each_state_alone(site):
+    answer = await site.visitor().get(f"{YEARS}/2024?bang=tien-do.csv")
+    head, *rows = csv.reader(StringIO(answer.text))
+    steps = [place for place, name in enumerate(head) if name.startswith("Báo cáo năm")]
+
+    assert {row[place] for row in rows for place in steps} == {"✓ Đã xong", "⚠ Hoàn thành quá hạn"}
 
 
 @pytest.mark.parametrize(

@@ -105,7 +105,9 @@ def page_only(*parts: Part) -> Fragment:
 
 def file_only(*parts: Part) -> Fragment:
     """Return parts that a download has and a page leaves out."""
-    return fragment("", *_concatenate(parts)[1:])
+    result = fragment("", *_concatenate(parts)[1:])
+    result.remarked = split_remarks(parts)
+    return result
 
 
 def _format_attributes(attributes: Mapping[str, object]) -> str:

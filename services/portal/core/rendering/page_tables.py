@@ -146,10 +146,8 @@ class PageTable:
 
 
 def _file_cell(column: Column, cell: TableCell) -> tuple[Cell, str]:
-    """Return a cell's value and its remark. In a column of sentences, a remark is part of the text."""
+    """Return a cell's value and its remark."""
     is_typed = column.kind != "text"
-    if not (is_typed or column.attributes["scope"]):
-        return file_value(cell.content, is_typed=False), ""
     value, remark = split_remarks(cell.parts)
     return file_value(join(value), is_typed=is_typed), file_text(join(remark))
 

@@ -61,15 +61,23 @@ def _nominees(
             else t("✓ Đạt", "✓ Passed"),
         )
     ranks = ranking.ranks if ranking else {}
-    rows = [
-        Row(
-            year.formatter.name(unit),
-            [number_cell(ranks.get(unit)), *count.marks.get(unit, ()), Cell(results.get(unit, ""))],
-        )
-        for unit in sorted(count.units, key=lambda unit: (ranks.get(unit, len(ranks) + 1), unit))
-    ]
-    counts = [] if count.is_live else [t("Tán thành", "For"), t("Không tán thành", "Against")]
-    labels = t("Đơn vị", "Unit"), t("Hạng", "Rank"), *counts, t("Kết quả", "Result")
+    votes = ballot.outcome.votes if ballot and ballot.outcome else {}
+    rows = []
+    for unit in sorted(count.units, key=lambda unit: (ranks.get(unit, len(ranks) + 1), unit)):
+        cells = [
+            number_cell(ranks.get(unit)),
+            *count.marks.get(unit, ()),
+            Cell(results.get(unit, "")),
+        ]
+        if count.is_live:
+            cells.append(number_cell(votes.get(unit)))
+        rows.append(Row(year.formatter.name(unit), cells))
+    labels = [t("Đơn vị", "Unit"), t("Hạng", "Rank")]
+    if count.is_live:
+        # The votes come last, because programs read the released download's columns by their places.
+        labels += [t("Kết quả", "Result"), t("Tán thành", "For")]
+    else:
+        labels += [t("Tán thành", "For"), t("Không tán thành", "Against"), t("Kết quả", "Result")]
     return Table(count.title, rows, [[*map(Heading, labels)]])
 
 

@@ -268,17 +268,17 @@ async def test_the_home_page_downloads_its_years_and_the_latest_entries(client) 
     assert (latest[0].endswith("Mục,Sự kiện,Lúc,Kết quả"), len(latest)) == (True, 11)
 
 
-def test_a_remark_on_a_figure_or_a_name_has_a_column_after_the_last():
+def test_a_remark_has_a_column_after_the_last():
     s = Formatter("en")
     note = Elements(s).note
     table = PageTable("", [Column.row_heading("Unit"), Column.date("Sent"), "State"], english=True)
     table.add_row(["A", note("suspended")], s.format_date("2020-02-01"), "x")
-    table.add_row("B", [s.format_date("2020-02-02"), note("by post")], "y")
+    table.add_row("B", [s.format_date("2020-02-02"), note("by post")], ["y", note("late")])
     file = table.file_table()
-    assert file.head == ["Unit", "Sent", "State", "Remark: Unit", "Remark: Sent"]
+    assert file.head == ["Unit", "Sent", "State", "Remark: Unit", "Remark: Sent", "Remark: State"]
     assert file.rows == [
-        ["A", date(2020, 2, 1), "x", "suspended", None],
-        ["B", date(2020, 2, 2), "y", None, "by post"],
+        ["A", date(2020, 2, 1), "x", "suspended", None, None],
+        ["B", date(2020, 2, 2), "y", None, "by post", "late"],
     ]
 
 
