@@ -104,8 +104,9 @@ def test_a_picture_is_a_difference_even_in_a_blank_for_running_text():
     assert "object" in [one.held.place for one in differences if one.held]
 
 
-def test_an_escaped_line_break_is_no_difference():
-    _, differences = compare_edited(SHEET, "Trang", "_x000a_Trang")
+@pytest.mark.parametrize("escape", ["_x000a_", "_x005F_x000a_"])
+def test_an_escaped_line_break_is_no_difference(escape):
+    _, differences = compare_edited(SHEET, "Trang", f"{escape}Trang")
     assert differences == ()
 
 

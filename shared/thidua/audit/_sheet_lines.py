@@ -109,7 +109,8 @@ def _read_styles(root: Element, colours: SheetColours) -> dict[str, _Style]:
 
 def _unescaped(text: str) -> str:
     """Return a text without the escapes with which some programs save a tab or a line break."""
-    return re.sub(r"_x000([9AaDd])_", lambda found: chr(int(found[1], 16)), text)
+    # LibreOffice does not read such an escape in a footer, and escapes its underscore when it saves the file again.
+    return re.sub(r"_(?:x005F_)?x000([9AaDd])_", lambda found: chr(int(found[1], 16)), text)
 
 
 def _read_string(item: Element, colours: SheetColours) -> _String:
