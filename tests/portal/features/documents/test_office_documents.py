@@ -169,7 +169,7 @@ async def test_a_download_has_a_records_mark_in_words(office):
         r'<abbr class="recorded" title="([^"]+)"', (await office.client.get(path)).text
     )
 
-    assert (await downloaded(office, path, "diem"))[0]["Theo"].endswith(f" {marks[0]}")
+    assert (await downloaded(office, path, "diem"))[0]["Ghi chú: Theo"] == marks[0]
 
 
 async def test_a_unit_with_only_imported_awards_can_download_the_table_that_it_shows(tmp_path):
