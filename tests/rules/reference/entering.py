@@ -164,6 +164,14 @@ class Secretariat(Office):
             left and min(scored or date.max, date(item.year, 12, 31)) <= left.last_day
         ):
             return False
+        registration = item._replace(kind="registration")
+        # A backdated departure can leave no day on which the unit was both registered and a member.
+        if (
+            item.kind == "sheet"
+            and registration in self.entered
+            and self.date_of(registration) > left.last_day
+        ):
+            return False
         if item.kind in {"registration", "sheet", "report"}:
             return value is not None and item in self.records
         return item.kind != "protest" and (

@@ -106,6 +106,7 @@ class Office:
         self.ranked: set[int] = set()
         self.story: list[Told] = []
         self._stated: dict[Item, date] = {}
+        self._first_signed: dict[Item, date] = {}
         self.granted_year: set[tuple[int, str]] = set()
         self._latest = self.today
         self._closed_wrong: set[int] = set()
@@ -252,11 +253,17 @@ class Office:
         else:
             self.signed.add(item)
             self.records.pop(item, None)
+            self._first_signed.setdefault(item, signer.stated or self.today)
+
+    def date_of(self, item: Item) -> date:
+        """Return the date of an entered *item*, which a correction by its owner does not change."""
+        return self._stated.get(item) or self._first_signed[item]
 
     def forget(self, item: Item) -> None:
         """Note that *item* is no longer in force."""
         self.entered.pop(item, None)
         self.records.pop(item, None)
         self._stated.pop(item, None)
+        self._first_signed.pop(item, None)
         if item.kind == "bonus":
             self.forget(item._replace(kind="approval"))

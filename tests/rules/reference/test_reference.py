@@ -60,6 +60,22 @@ def test_a_bonus_can_be_approved_once_a_withdrawn_registration_is_entered_again(
     assert play(Year(1256, 8, moves)).fault is None
 
 
+def test_a_year_ends_right_when_a_scored_unit_is_dissolved_before_its_registration():
+    moves = (
+        ("close", 2120194184),
+        ("work", 4187097950),
+        ("work", 554375384),
+        ("work", 117662529),
+        ("wrong left", 3965653324),
+        ("close", 2847735199),
+        ("wrong protest", 514035450),
+        ("meet", 2957970749),
+        ("new left", 3214161374),
+        ("wrong sheet", 1917449100),
+    )
+    assert play(Year(859413016, 9, moves)).fault is None
+
+
 def failing_under_version_3(fault):
     """Return a year that has *fault*, and no fault at all without its cause."""
     only, *kind = FAULTS_OF_VERSION_3[fault]
