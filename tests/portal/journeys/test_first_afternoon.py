@@ -20,7 +20,7 @@ from tests.portal.journeys import office_files as office
 from tests.portal.journeys.user import POLLING, User, set_up
 from tests.support.clock import this_year
 from tests.tools.serve.running import Served, thidua
-from thidua.testing.waiting import PATIENCE, wait_until
+from thidua.testing.waiting import PATIENCE
 
 pytestmark = pytest.mark.page
 
@@ -190,10 +190,7 @@ def assert_log_verifies(served):
     keys = json.loads((served.data / "secrets" / "founding" / "founded.json").read_bytes())
     policy.write_text(f"#root {keys['root_spki']}\nlog {keys['archive_vkey']}\nquorum none\n")
     position = httpx.get(f"{served.url}/v1/units", timeout=PATIENCE).json()["position"]
-    wait_until(
-        lambda: int((archive / "checkpoint").read_text().split("\n")[1]) >= position,
-        "the archive to seal the whole log",
-    )
+    served.wait_until_verifiable(position)
     served.kill_all()
     first = thidua("verify", archive, "--policy", policy)
     second = subprocess.run(

@@ -17,7 +17,6 @@ from pathlib import Path
 import httpx
 from typer.testing import CliRunner
 
-from services.archive.store import SealedLog
 from services.reporting.database import sqlite_url
 from services.tools.operations.damage import damage_warnings
 from services.tools.operations.suggestions import Installation
@@ -130,9 +129,7 @@ def _vault(served):
 
 def _record_and_seal(served, publisher=None):
     position = record_new_unit(served.url, publisher or root_publisher(served))
-    archive = SealedLog(served.data / "archive")
-    wait_until(lambda: archive.position >= position, "sealing")
-    wait_until(lambda: any(archive.public.glob("fingerprints/*[0-9]")), "the fingerprints")
+    archive = served.wait_until_verifiable(position)
     return list(archive.tile_folder().entries())
 
 

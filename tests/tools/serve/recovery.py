@@ -12,7 +12,6 @@ from tests.tools.serve.running import AUTHORITY, Served, entry, succeeded, thidu
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import parse_instant
 from thidua.signing import SigningKey
-from thidua.testing.waiting import wait_until
 
 _UNIT_NUMBERS = count(1)
 
@@ -84,9 +83,7 @@ def check_recovery(served, publisher=None):
 def _verify(served, position, failing):
     """Verify the archive as an auditor does, once it holds the entry at *position*."""
     policy = served.data / "secrets" / "founding" / "policy.txt"
-    wait_until(
-        lambda: json.loads(served.admin("status", "--json").stdout)["sealed"] >= position, "sealing"
-    )
+    served.wait_until_verifiable(position)
     verified = thidua("verify", served.url, "--policy", policy, "--jobs", "1")
     failed = tuple(re.findall(r"(V\d+) ✗", verified.stdout))
     assert (verified.returncode, failed) == (4 if failing else 0, failing), verified

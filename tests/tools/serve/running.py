@@ -11,6 +11,7 @@ from pathlib import Path
 import httpx
 import psutil
 
+from services.archive.store import SealedLog
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.testing.waiting import PATIENCE, wait_until
 
@@ -121,6 +122,13 @@ class Served:
 
     def admin(self, *arguments):
         return thidua("admin", "--data", self.data, *arguments)
+
+    def wait_until_verifiable(self, position):
+        """Return the archive once it has the entry at *position*, and published figures for V15 to check."""
+        archive = SealedLog(self.data / "archive")
+        wait_until(lambda: archive.position >= position, "sealing")
+        wait_until(lambda: any(archive.public.glob("fingerprints/*[0-9]")), "the fingerprints")
+        return archive
 
     def register_unit(self, unit, url=None):
         """Publish an event with the root key, through the site, and return its position in the log."""

@@ -15,7 +15,6 @@ from thidua.client.receipts import check_receipt, hash_in, parse_receipt
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
 from thidua.signing import Algorithm, VerifyingKey
-from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system
 
@@ -124,11 +123,8 @@ def test_a_backup_after_the_replacement_is_checked_restored_verified_and_continu
         assert "!" not in restore(served, replaced.backup, replaced.keys)
         served.start()
         assert signer_of_new_receipt(served, "HGI", replaced.spki) == NEW
-        position, archive = served.register_unit("CBG"), served.data / "archive" / "archive"
-        wait_until(
-            lambda: int((archive / "checkpoint").read_text().split()[1]) >= position,
-            "the sealing of the new event",
-        )
+        position = served.register_unit("CBG")
+        archive = served.wait_until_verifiable(position).public
         succeeded(thidua("verify", archive, "--policy", home(served) / "policy.txt", "--jobs", "1"))
 
 
