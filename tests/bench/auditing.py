@@ -79,11 +79,18 @@ class Took(NamedTuple):
     resident: float
 
 
-def sealed(origin: str, root: str, folder: Path, entries: Sequence[bytes]) -> tuple[Sealed, float]:
+def sealed(
+    origin: str,
+    root: str,
+    folder: Path,
+    entries: Sequence[bytes],
+    published: PublishedPrints | None = None,
+) -> tuple[Sealed, float]:
     """
     Seal *entries* in batches of a thousand; return the archive and the seconds spent writing, verifying and signing.
 
     The read models' fingerprints are published in the archive, so that a verification has to rebuild them.
+    They are those of this release, unless *published* gives others.
     """
     signer = NoteSigner(origin, SigningKey.generate(Algorithm.EDDSA))
     positioned = list(enumerate(entries, 1))
@@ -97,10 +104,11 @@ def sealed(origin: str, root: str, folder: Path, entries: Sequence[bytes]) -> tu
         write_whole(archive / kept_path(writer.size), note)
         write_whole(archive / CHECKPOINT, note)
     passed = time.perf_counter() - began
-    prints = fingerprints_at_position(
-        lambda after, most: positioned[after : after + most], len(entries)
-    )
-    published = PublishedPrints(origin, len(entries), prints, projection_versions())
+    if published is None:
+        prints = fingerprints_at_position(
+            lambda after, most: positioned[after : after + most], len(entries)
+        )
+        published = PublishedPrints(origin, len(entries), prints, projection_versions())
     write_whole(archive / published.path, published.signed(signer).encode())
     policy, vkey = folder / "policy", folder / "vkey"
     policy.write_text(write_policy(Policy(signer.public, root_spki=root)), encoding="utf-8")

@@ -13,6 +13,29 @@ from tests.bench.province import build_province
 from tests.bench.starting import THIDUA
 from thidua.log import read_entry
 from thidua.signing import parse_jws
+from thidua.tlog.prints import PublishedPrints
+
+# Without -P, the current folder's services would come before the release's.
+_PYTHON = (sys.executable, "-P")
+_FIGURES = """
+import json, sys
+from pathlib import Path
+from services.archive.store import SealedLog
+from services.reporting.fingerprint import projection_versions
+from services.reporting.temporary_rebuilds import fingerprints_at_position
+
+entries = list(SealedLog(Path(sys.argv[1])).tile_folder().entries())
+prints = fingerprints_at_position(lambda after, most: entries[after : after + most], len(entries))
+print(json.dumps([prints, dict(projection_versions())]))
+"""
+
+
+def _comparable(output):
+    """Parse a verifier's report, without the number of read models, which differs between releases."""
+    document = json.loads(output)
+    [figures] = (check for check in document["checks"] if check["check"] == "V15")
+    del figures["count"]
+    return document
 
 
 def measure_verify(report, folder, kept, clusters, runs):
@@ -20,35 +43,33 @@ def measure_verify(report, folder, kept, clusters, runs):
     engine.dispose()
     entries = [raw for _, raw in SealedLog(source).tile_folder().entries()]
     opening = json.loads(parse_jws(read_entry(1, entries[0]).jws).payload)
+    origin = opening["aud"]
+    root = opening["data"]["root_spki"]
     baseline = Baseline(folder / "baseline", LAST_RELEASE)
-    archive, _ = sealed(opening["aud"], opening["data"]["root_spki"], folder, entries)
-    # Without -P, the current folder's services would come before the release's.
-    command = [
-        sys.executable,
-        "-P",
-        *THIDUA[1:],
-        "verify",
-        str(archive.folder),
-        "--policy",
-        str(archive.policy),
-    ]
-    command += ["--jobs", str(PROCESSES), "--json"]
     versions = {
         LAST_RELEASE: {
             "PYTHONPATH": os.pathsep.join(map(str, (baseline.folder, baseline.folder / "shared")))
         },
         "now": {},
     }
-    # These runs also compile the source.
-    reports = {
-        subprocess.run(command, env=os.environ | variables, capture_output=True, check=True).stdout
-        for variables in versions.values()
-    }
-    assert len(reports) == 1, "the releases' reports differ"
+    commands = {}
+    reports = {}
+    for version, variables in versions.items():
+        environment = os.environ | variables
+        # A release cannot check the figures of a later release's read models, so each publishes its own.
+        figures = subprocess.check_output([*_PYTHON, "-c", _FIGURES, source], env=environment)
+        published = PublishedPrints(origin, len(entries), *json.loads(figures))
+        archive, _ = sealed(origin, root, folder / version, entries, published)
+        command = [*_PYTHON, *THIDUA[1:], "verify", str(archive.folder)]
+        command += ["--policy", str(archive.policy), "--jobs", str(PROCESSES), "--json"]
+        commands[version] = command
+        # This run also compiles the source.
+        reports[version] = _comparable(subprocess.check_output(command, env=environment))
+    assert reports["now"] == reports[LAST_RELEASE], "the releases' reports differ"
     took = {version: [] for version in versions}
     for run in range(runs):
         for version in reversed(versions) if run % 2 else versions:
-            took[version].append(timed(command, 0, **versions[version]))
+            took[version].append(timed(commands[version], 0, **versions[version]))
     then, now = took.values()
     report.add(
         f"verify {len(entries):,} entries of a province",
