@@ -18,7 +18,7 @@ ENTRANCE = """
 AuditReport Client Code Dropped FormFaultsError IdUsedError ReadError Reading Recorded Refused RejectError Rejected Result
 RetryError StopError ThiduaError Trial Waiting audit_log connect events testing
 """
-ADDED = {"thidua.testing.feed_event"}
+ADDED = set()
 """The public names that no recorded release has. The model of an event type needs no line."""
 
 
