@@ -401,6 +401,7 @@ services:
       THIDUA_BACKUP_DIR: /backups/scheduled
       THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
       THIDUA_BACKUP_HOURS: ${THIDUA_BACKUP_HOURS:-24}
+      THIDUA_BACKUP_EXTRA_MINUTES: ${THIDUA_BACKUP_EXTRA_MINUTES:-1}
       THIDUA_BACKUP_KEEP_DAYS: ${THIDUA_BACKUP_KEEP_DAYS:-7}
       THIDUA_BACKUP_KEEP_WEEKS: ${THIDUA_BACKUP_KEEP_WEEKS:-4}
       THIDUA_BACKUP_KEEP_MONTHS: ${THIDUA_BACKUP_KEEP_MONTHS:-0}
@@ -414,6 +415,8 @@ services:
       THIDUA_INSIDE_COMPOSE: "true"
     # Alerts name the machine rather than the container.
     uts: host
+    # A backup gives way to the services, which have 1024. Its process's priority counts only inside the container.
+    cpu_shares: 128
     volumes:
       - alerts:/alerts
       - archive:/archive:ro

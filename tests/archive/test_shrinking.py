@@ -15,7 +15,8 @@ from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.snapshot import archive_paths
 from services.portal.features.audit.archive_files import ArchiveFiles
 from services.tools.backup.atomic_folder import AtomicFolderWriter
-from services.tools.backup.create import ARCHIVE, copy_archive_files
+from services.tools.backup.create import copy_archive_files
+from services.tools.backup.manifest import ARCHIVE
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from thidua.log.entry import write_recorded
 from thidua.tlog.addresses import read_address

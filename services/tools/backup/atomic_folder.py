@@ -6,9 +6,10 @@ import fcntl
 import hashlib
 import os
 import shutil
-from dataclasses import dataclass
-from functools import partial
+from dataclasses import dataclass, field
+from functools import cached_property, partial
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final, Self
 
 from services.tools.backup.manifest import (
@@ -82,10 +83,15 @@ class ReadBackError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class DiskUse:
-    """How a new folder saves space: it shares unchanged files with ``previous``, and leaves ``reserve`` bytes free."""
+    """
+    How a new folder saves space: it shares unchanged files with ``previous``, and leaves ``reserve`` bytes free.
+
+    ``trusted`` has the files of ``previous``, by path, that are shared without being read.
+    """
 
     previous: Path | None = None
     reserve: int = 0
+    trusted: Mapping[str, ManifestFile] = field(default_factory=dict)
 
 
 INDEPENDENT: Final = DiskUse()
@@ -104,6 +110,7 @@ class AtomicFolderWriter:
         self._disk_use = disk_use
         self.folder = target.with_name(f".{target.name}.part")
         self.files: list[ManifestFile] = []
+        self._unread: set[str] = set()
         self._lock: int | None = None
 
     def __enter__(self) -> Self:
@@ -157,6 +164,9 @@ class AtomicFolderWriter:
     def copy(self, source: Path, relative: str) -> str:
         """Copy a file into the temporary folder, or link the previous folder's identical one, and return its SHA-256."""
         if self._previous_version(source, relative) is not None:
+            trusted = self._disk_use.trusted.get(relative)
+            if trusted is not None and self.link_previous(relative, trusted.sha256):
+                return trusted.sha256
             _, sha256 = size_and_sha256(source)
             if self.link_previous(relative, sha256):
                 return sha256
@@ -165,19 +175,23 @@ class AtomicFolderWriter:
 
     def link_previous(self, relative: str, sha256: str) -> bool:
         """Link the previous folder's file at the same path if it has the given hash, and return whether it did."""
-        if self._disk_use.previous is None:
+        if self._linkable_folder is None:
             return False
-        previous = self._disk_use.previous / relative
+        previous = self._linkable_folder / relative
         try:
-            # Its content is read, not taken from its manifest, so that damage is not passed on.
-            size, actual = size_and_sha256(previous)
-            if actual != sha256:
+            size = previous.stat().st_size
+            expected = ManifestFile(path=relative, bytes=size, sha256=sha256)
+            is_trusted = self._disk_use.trusted.get(relative) == expected
+            # Otherwise its content is read, not taken from its manifest, so that damage is not passed on.
+            if not is_trusted and size_and_sha256(previous) != (size, sha256):
                 return False
             path = self._prepare_path(relative)
             path.hardlink_to(previous)
         except OSError:
-            # The file is missing or unreadable, or the file system has no hard links.
+            # The file is missing or unreadable, or has as many links as the file system allows.
             return False
+        if is_trusted:
+            self._unread.add(relative)
         self._record_file(path, relative, size, sha256)
         return True
 
@@ -196,6 +210,7 @@ class AtomicFolderWriter:
     def remove_file(self, relative: str) -> None:
         """Remove a previously copied file from the temporary folder."""
         (self.folder / relative).unlink()
+        self._unread.discard(relative)
         self.files = [entry for entry in self.files if entry.path != relative]
 
     def write(self, relative: str, content: bytes) -> None:
@@ -210,11 +225,13 @@ class AtomicFolderWriter:
         folders = {self.folder}
         for entry in self.files:
             path = self.folder / entry.path
+            folders.update(self.folder / parent for parent in Path(entry.path).parents)
+            if entry.path in self._unread:
+                continue
             with path.open("rb") as file:
                 os.fsync(file.fileno())
             if size_and_sha256(path) != (entry.bytes, entry.sha256):
                 raise ReadBackError(path)
-            folders.update(parent for parent in path.parents if parent.is_relative_to(self.folder))
         sync_folders(folders)
         if os.path.lexists(self.target):
             raise TargetExistsError(self.target)
@@ -222,11 +239,18 @@ class AtomicFolderWriter:
         sync_folders([self.target.parent])
         return hashlib.sha256(raw).hexdigest()
 
-    def _previous_version(self, source: Path, relative: str) -> Path | None:
-        """Return the previous folder's file at the same path, if it has the size of *source*."""
-        if self._disk_use.previous is None:
+    @cached_property
+    def _linkable_folder(self) -> Path | None:
+        """The previous folder, if its files can be shared."""
+        if self.previous is None or not has_hard_links(self.folder):
             return None
-        path = self._disk_use.previous / relative
+        return self.previous
+
+    def _previous_version(self, source: Path, relative: str) -> Path | None:
+        """Return the previous folder's file at the same path, if it can be shared and has the size of *source*."""
+        if self._linkable_folder is None:
+            return None
+        path = self._linkable_folder / relative
         return path if path.is_file() and _file_size(path) == _file_size(source) else None
 
     def _prepare_path(self, relative: str) -> Path:
@@ -237,6 +261,18 @@ class AtomicFolderWriter:
     def _record_file(self, path: Path, relative: str, size: int, sha256: str) -> None:
         path.chmod(FILE)
         self.files.append(ManifestFile(path=relative, bytes=size, sha256=sha256))
+
+
+def has_hard_links(folder: Path) -> bool:
+    """Return whether a hard link can be made in *folder*. FAT, exFAT and many network shares have none."""
+    with TemporaryDirectory(dir=folder) as name:
+        original = Path(name, "original")
+        original.touch()
+        try:
+            Path(name, "link").hardlink_to(original)
+        except OSError:
+            return False
+    return True
 
 
 def _file_size(path: Path) -> int:

@@ -12,14 +12,16 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from services.reporting.temporary_rebuilds import fingerprints_at_position
-from services.tools.backup.create import ARCHIVE, read_model_schemas
+from services.tools.backup.create import read_model_schemas
 from services.tools.backup.evidence_copy import (
+    CONTENTS,
     EVIDENCE,
     NOT_FOUND,
     evidence_recorded_as_stored,
     noted_files,
 )
 from services.tools.backup.manifest import (
+    ARCHIVE,
     MANIFEST,
     MAX_FILE_BYTES,
     InvalidBackupError,
@@ -37,6 +39,7 @@ from thidua.log import EntryError
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:
+    from collections.abc import Container
     from pathlib import Path
 
     from thidua.tlog.policy import Policy
@@ -66,17 +69,19 @@ def verify_backup(
     *,
     figures: bool = True,
     allow_noted_gaps: bool = False,
+    unread: Container[str] = (),
     progress: Progress = lambda *_: None,
 ) -> VerifiedBackup:
     """
     Verify a backup against a trust policy (a list of trusted keys) that does not come from the backup itself.
 
     If the argument *figures* is true, also rebuild the read models and compare them with the hashes in the
-    backup. If *allow_noted_gaps* is true, evidence files may be missing if the manifest notes that. Raises
-    :class:`InvalidBackupError` or an archive verification error that names the file or log position.
+    backup. If *allow_noted_gaps* is true, evidence files may be missing if the manifest notes that. The
+    files in *unread* are not hashed. Raises :class:`InvalidBackupError` or an archive verification error that
+    names the file or log position.
     """
     manifest = read_manifest(folder)
-    check_files(folder, manifest.files)
+    check_files(folder, manifest.files, unread)
     restoration = verify_for_restore(folder / ARCHIVE, policy, progress)
     if (manifest.origin, manifest.log.sealed) != (
         restoration.origin,
@@ -160,11 +165,11 @@ def _check_evidence(
     Each file must be named after its hash, and every file that the log lists as stored must be present,
     unless a later entry records its deletion or its hash is in *excused*.
     """
-    files = folder / EVIDENCE / "files"
+    files = folder / CONTENTS
     present = {path.name for path in files.rglob("*") if path.is_file()}
     for file in manifest.files:
         name = file.path.rpartition("/")[2]
-        if file.path.startswith(f"{EVIDENCE}/files/") and name != file.sha256:
+        if file.path.startswith(CONTENTS) and name != file.sha256:
             raise InvalidBackupError(file.path, f"sha256 {name}", file.sha256)
     if manifest.evidence is None:
         return

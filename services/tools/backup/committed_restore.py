@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 from services.archive.store import PUBLIC
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import FileUsageRecord, store_upload
-from services.tools.backup.create import ARCHIVE
 from services.tools.backup.evidence_copy import EVIDENCE, evidence_recorded_as_stored
+from services.tools.backup.manifest import ARCHIVE
 from services.tools.backup.restore_files import PUBLIC_FILE_MODE, copy_tree
 from services.tools.operations.committed_log import read_committed_entries
 from thidua.log import read_entry

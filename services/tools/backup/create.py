@@ -39,6 +39,7 @@ from services.reporting.snapshot import ReadSnapshot
 from services.tools.backup.atomic_folder import INDEPENDENT, AtomicFolderWriter, DiskUse
 from services.tools.backup.evidence_copy import EvidenceBackupCopier
 from services.tools.backup.manifest import (
+    ARCHIVE,
     MANIFEST,
     SUM,
     KeysManifest,
@@ -49,6 +50,7 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import contains_credentials
+from services.tools.operations.founding_record import FOLDER_CONFIRMATION
 from services.tools.operations.restore_log import archive_folder, check_merkle_tree
 from services.tools.operations.secret_mounts import MOUNTS
 from thidua._language import both, concat
@@ -74,7 +76,6 @@ if TYPE_CHECKING:
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.policy import Policy
 
-ARCHIVE: Final = "archive"
 SUBSCRIPTIONS: Final = "notifications/subscriptions.json"
 CONFIGURATION: Final = "configuration"
 _KEYS_APART: Final = both("khóa: cất riêng", "keys: kept apart")
@@ -305,7 +306,7 @@ def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
             is_derived = path in (source / MANIFEST, source / SUM) or path.is_relative_to(
                 source / MOUNTS
             )
-            if path.is_file() and not is_derived:
+            if path.is_file() and not is_derived and path.name != FOLDER_CONFIRMATION:
                 draft.copy(path, path.relative_to(source).as_posix())
         manifest = KeysManifest(
             origin=origin, made=format_instant(WallClock().now()), files=draft.files

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
     from services.tools.backup.atomic_folder import AtomicFolderWriter
 
 EVIDENCE: Final = "evidence"
+CONTENTS: Final = f"{EVIDENCE}/files/"
+"""The beginning of the paths of the evidence files themselves, each of which is named after its hash."""
 NOT_FOUND: Final = both("không còn bản nguyên vẹn", "no intact copy was found")
 FROM_PREVIOUS: Final = both("lấy từ bản sao lưu trước", "taken from the previous backup")
 """The notes on evidence files that the store could not supply. Manifests contain these exact texts."""
@@ -189,4 +191,4 @@ def evidence_recorded_as_stored(entries: Iterable[tuple[int, bytes]]) -> Iterabl
 
 
 def _content_name(sha256: str) -> str:
-    return f"{EVIDENCE}/files/{sha256[:2]}/{sha256}"
+    return f"{CONTENTS}{sha256[:2]}/{sha256}"

@@ -17,8 +17,9 @@ from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Container, Iterator
 
+ARCHIVE: Final = "archive"
 MANIFEST: Final = "manifest.json"
 SUM: Final = "manifest.sha256"
 """The file with the manifest's hash, in the format of ``sha256sum --check``."""
@@ -157,12 +158,12 @@ def manifest_sha256(folder: Path) -> str:
     return hashlib.sha256(_manifest_bytes(folder)).hexdigest()
 
 
-def check_files(folder: Path, files: list[ManifestFile]) -> None:
+def check_files(folder: Path, files: list[ManifestFile], unread: Container[str] = ()) -> None:
     """
     Check that *folder* contains exactly *files*, each with the listed size and hash.
 
     Raises :class:`InvalidBackupError` naming the first file that differs, is missing or is not listed. A path
-    that points outside the folder counts as missing.
+    that points outside the folder counts as missing. Of the paths in *unread*, only the size is checked.
     """
     listed = {file.path for file in files}
     if len(listed) != len(files):
@@ -177,6 +178,8 @@ def check_files(folder: Path, files: list[ManifestFile]) -> None:
     for path in sorted(present - listed):
         raise UnlistedFileError(path)
     for file in files:
+        if file.path in unread and (folder / file.path).stat().st_size == file.bytes:
+            continue
         size, digest = size_and_sha256(folder / file.path)
         if (size, digest) != (file.bytes, file.sha256):
             raise InvalidBackupError(

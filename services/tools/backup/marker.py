@@ -1,8 +1,13 @@
-"""Updates of the marker file that records the latest backup and how it was verified."""
+"""
+The marker files beside the backups, which record how each was verified.
+
+One file describes the latest backup that is not an extra one. Each extra backup has a file of its own, which is
+also the only sign of its kind: release 0.11.0 refuses any addition to a manifest or a name.
+"""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.backup_marker import FILE, BackupMarker, Proof, read_marker
 from thidua.clock import format_instant
@@ -15,9 +20,47 @@ if TYPE_CHECKING:
     from services.tools.backup.manifest import Manifest
 
 
+EXTRA_SUFFIX: Final = ".extra.json"
+
+
 def record_backup(target: Path, manifest: Manifest, sha256: str) -> None:
     """Record *target* as the latest backup."""
-    marker = BackupMarker(
+    _write_marker(target.parent / FILE, _new_marker(target, manifest, sha256))
+
+
+def record_extra_backup(target: Path, manifest: Manifest, sha256: str) -> None:
+    """Record *target* as an extra backup."""
+    _write_marker(extra_marker_path(target), _new_marker(target, manifest, sha256))
+
+
+def extra_marker_path(target: Path) -> Path:
+    """Return the path of the marker that the backup *target* has if it is an extra one."""
+    return target.parent / f"{target.name}{EXTRA_SUFFIX}"
+
+
+def read_backup_marker(target: Path) -> BackupMarker | None:
+    """Return the marker of *target*, if it is the latest backup or an extra one."""
+    marker = read_marker(_marker_path(target))
+    if marker is None or marker.folder != target.name:
+        return None
+    return marker
+
+
+def record_verification(target: Path, proof: Proof, now: datetime) -> None:
+    """Record the result of verifying *target*, if it has a marker."""
+    if (marker := read_backup_marker(target)) is not None:
+        proven = {"proof": proof, "proved": format_instant(now)}
+        _write_marker(_marker_path(target), marker.model_copy(update=proven))
+
+
+def _marker_path(target: Path) -> Path:
+    if extra_marker_path(target).exists():
+        return extra_marker_path(target)
+    return target.parent / FILE
+
+
+def _new_marker(target: Path, manifest: Manifest, sha256: str) -> BackupMarker:
+    return BackupMarker(
         folder=target.name,
         made=manifest.made,
         position=manifest.log.position,
@@ -26,16 +69,6 @@ def record_backup(target: Path, manifest: Manifest, sha256: str) -> None:
         proof="tree",
         proved=manifest.made,
     )
-    _write_marker(target.parent / FILE, marker)
-
-
-def record_verification(target: Path, proof: Proof, now: datetime) -> None:
-    """Record the result of verifying *target*, if it is the latest backup."""
-    path = target.parent / FILE
-    last = read_marker(path)
-    if last is not None and last.folder == target.name:
-        proven = {"proof": proof, "proved": format_instant(now)}
-        _write_marker(path, last.model_copy(update=proven))
 
 
 def _write_marker(path: Path, marker: BackupMarker) -> None:

@@ -79,3 +79,10 @@ class Retention:
             first_period = period_of(local_day(now)) - count + 1
             kept |= {name for period, name in last_in_period.items() if period >= first_period}
         return [name for name in own if name not in kept]
+
+    def select_expired_extras(
+        self, extras: Iterable[BackupName], now: datetime
+    ) -> list[BackupName]:
+        """Return the extra backups that are too old, even if nothing has replaced them. None outlasts a daily backup."""
+        oldest = now - timedelta(days=max(self.days - 1, 1))
+        return [name for name in extras if name.made <= oldest]

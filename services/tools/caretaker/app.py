@@ -6,8 +6,11 @@ It connects to nothing when it starts, because it must keep working while Redis 
 
 from __future__ import annotations
 
+import asyncio
 import os
 from contextlib import asynccontextmanager
+from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 import structlog
@@ -17,6 +20,7 @@ from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_status import measure_uncopied, report_backups
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua._language import Language
@@ -30,7 +34,7 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-BACKUP_POLL_SECONDS: Final = 30.0
+BACKUP_POLL_SECONDS: Final = 10.0
 BACKUP_DELAY_SECONDS: Final = 120.0
 """The time that the services get to start before a backup that is due."""
 BACKUP_PATIENCE_SECONDS: Final = 24 * 3600.0
@@ -43,7 +47,8 @@ def create_app() -> FastAPI:
     backups = BackupScheduler(
         BackupScheduleSettings.from_environment(), environment, WallClock().now
     )
-    figures.registry.register(BackupMetrics(backups))
+    backup_metrics = BackupMetrics(backups)
+    figures.registry.register(backup_metrics)
     figures.tasks.add(
         BackgroundTask(
             "backups",
@@ -54,7 +59,10 @@ def create_app() -> FastAPI:
         )
     )
     watch = HealthWatch(
-        AlertSettings.from_environment(), backups.report, figures.page, WallClock().now
+        AlertSettings.from_environment(),
+        partial(report_backups, backups),
+        figures.page,
+        WallClock().now,
     )
     figures.tasks.add(BackgroundTask("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
     figures.ready.set(1)
@@ -71,14 +79,17 @@ def create_app() -> FastAPI:
         return "caretaker position=0", []
 
     async def metrics() -> bytes:
+        await backup_metrics.read_log()
         return figures.page()
 
     app = FastAPI(lifespan=lifespan, openapi_url=None)
     tell_health(app, ready, metrics)
 
     @app.get(CARETAKER_STATUS_PATH)
-    def status(language: Language | None = None) -> Response:
-        report = watch.status().in_language(language)
+    async def status(language: Language | None = None) -> Response:
+        report = await asyncio.to_thread(watch.status)
+        uncopied = await measure_uncopied(backups, WallClock().now())
+        report = replace(report, uncopied=uncopied).in_language(language)
         return Response(CARETAKER_STATUS.dump_json(report), media_type="application/json")
 
     return app

@@ -14,20 +14,16 @@ import typer
 from services.tools.backup.bucket_copy import BackupBucket, BackupNotInBucketError
 from services.tools.backup.create import back_up_keys, check_folders_separate
 from services.tools.backup.encrypted_keys import open_keys_copy, write_encrypted_copy
+from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import (
     InvalidBackupError,
-    Manifest,
     check_files,
     read_keys_manifest,
     read_manifest,
 )
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker.backup_scheduler import (
-    BackupRunningError,
-    BackupScheduler,
-    list_backups,
-    log_identifier,
-)
+from services.tools.caretaker.backup_folder import BackupFolder, BackupRunningError
+from services.tools.caretaker.backup_scheduler import BackupScheduler, log_identifier
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_state import (
     COPIES_FILE,
@@ -37,6 +33,8 @@ from services.tools.caretaker.backup_state import (
     read_record,
     write_record,
 )
+from services.tools.caretaker.folder_commands import confirm_folder, parse_place, withdraw_folder
+from services.tools.caretaker.off_machine import check_mount
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.key_digests import (
@@ -51,7 +49,6 @@ from services.tools.operations.root_key import warn_if_copy_lacks_root_key
 from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
 from services.tools.operations.suggestions import (
     FOLDER,
-    PLACE_WORDINGS,
     Installation,
     Suggestion,
     operator_command,
@@ -66,8 +63,7 @@ from thidua.errors import RejectError, SettingsError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
+    from services.tools.backup.rotation import BackupPlace
     from services.tools.caretaker.backup_state import Failure, Task
 
 MIB: Final = 1 << 20
@@ -149,28 +145,14 @@ def list_all(as_json: AsJson = False) -> None:
     """List the scheduled backups, here and in the bucket."""
     with exit_on_error():
         settings = BackupScheduleSettings.from_environment()
-        folder, rows = settings.backup_dir, []
+        folder = settings.backup_dir
+        rows = []
         if folder is not None:
-            rows += [
-                _describe("local", name, lambda name: read_manifest(folder / str(name)))
-                for name in list_backups(folder)
-            ]
+            rows += _describe_all("local", BackupFolder(folder))
         if folder is None or settings.bucket_address is not None:
             with closing(BackupBucket(settings.require_bucket_address())) as bucket:
-                rows += [_describe("bucket", name, bucket.read_manifest) for name in bucket.names()]
-    lines = [
-        f"{row['place']}\t{row['name']}\t"
-        + (
-            concat(
-                f"{row['origin']}\t",
-                both("vị trí", "position"),
-                f" {row['position']}\t{row['bytes'] / MIB:.1f} MiB",
-            )
-            if row["origin"]
-            else both("HỎNG", "DAMAGED")
-        )
-        for row in rows
-    ]
+                rows += _describe_all("bucket", bucket)
+    lines = [_format_row(row) for row in rows]
     show({"backups": rows}, lines or [both("không có", "none")], as_json=as_json)
     if not as_json:
         note(
@@ -375,22 +357,12 @@ def confirm_copy(
     The folder is checked against its manifest. Where it is stored cannot be checked: that is your statement.
     An encrypted copy of the keys is decrypted, which proves that you know its passphrase.
     """
-    if not place.strip():
-        raise typer.BadParameter(
-            both("không được để trống", "must not be empty"), param_hint="--place"
-        )
     _refuse_placeholder(folder)
-    if place.strip() in PLACE_WORDINGS:
-        raise typer.BadParameter(
-            both(
-                "hãy thay chữ mẫu bằng nơi cất bản chép",
-                "replace the placeholder with the place where the copy is stored",
-            ),
-            param_hint="--place",
-        )
+    place = parse_place(place)
     with exit_on_error():
         path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
         GenesisRecord.read(home)
+        check_mount(home, path.parent)
         identifier = log_identifier(home) or ""
         copies = read_record(Copies, path, identifier) or Copies(log=identifier)
         if not folder.exists():
@@ -402,7 +374,7 @@ def confirm_copy(
                 ),
             )
         with open_keys_copy(folder) as plain:
-            copy = _check_copy(plain, home, identifier, place.strip(), shown_as=folder)
+            copy = _check_copy(plain, home, identifier, place, shown_as=folder)
         if isinstance(copy, KeysCopy):
             copies = copies.model_copy(update={"keys": copy})
         elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
@@ -421,6 +393,10 @@ def confirm_copy(
         )
     if copies.keys is not None:
         echo(labelled(both("khóa", "keys"), 18, f"{copies.keys.place}"))
+
+
+app.command("confirm-folder")(confirm_folder)
+app.command("withdraw-folder")(withdraw_folder)
 
 
 def _refuse_placeholder(folder: Path) -> None:
@@ -461,7 +437,9 @@ def _check_copy(
             shown_as, both(f"không có {RECORD} của sổ này", f"does not contain this log's {RECORD}")
         )
     if backup is not None:
-        return BackupCopy(made=parse_instant(backup.made), place=place)
+        return BackupCopy(
+            made=parse_instant(backup.made), place=place, end=LogEnd.of_backup(backup)
+        )
     digests = frozenset(
         file.sha256 for file in files if file.path.endswith((".pem", COMMIT_POINT_FILE))
     )
@@ -506,7 +484,7 @@ def _is_superseded(bucket: BackupBucket, old: list[BackupName], newer: list[Back
     """Return whether, for each readable backup in *old*, one in *newer* is of the same log and reaches as far."""
 
     def extents(names: list[BackupName]) -> list[tuple[str, int]]:
-        rows = (_describe("bucket", name, bucket.read_manifest) for name in names)
+        rows = (_describe("bucket", name, bucket) for name in names)
         return [(row["origin"], row["position"]) for row in rows if row["origin"]]
 
     successors = extents(newer)
@@ -535,12 +513,29 @@ def _latest_backup(bucket: BackupBucket) -> BackupName | None:
     return names[-1] if names else None
 
 
-def _describe(
-    place: str, name: BackupName, read: Callable[[BackupName], Manifest]
-) -> dict[str, Any]:
+def _format_row(row: dict[str, Any]) -> str:
+    start = f"{row['place']}\t{row['name']}\t"
+    if not row["origin"]:
+        return concat(start, both("HỎNG", "DAMAGED"))
+    line = concat(
+        f"{start}{row['origin']}\t",
+        both("vị trí", "position"),
+        f" {row['position']}\t{row['bytes'] / MIB:.1f} MiB",
+    )
+    if row["extra"]:
+        return concat(line, "\t", both("bổ sung", "extra"))
+    return line
+
+
+def _describe_all(place: str, backups: BackupPlace) -> list[dict[str, Any]]:
+    extras = backups.extra_names()
+    return [_describe(place, name, backups) | {"extra": name in extras} for name in backups.names()]
+
+
+def _describe(place: str, name: BackupName, backups: BackupPlace) -> dict[str, Any]:
     row = {"place": place, "name": str(name), "origin": None, "position": None, "bytes": None}
     try:
-        manifest = read(name)
+        manifest = backups.read_manifest(name)
     except (ArchiveFaultError, ArchiveUnreadableError, BackupNotInBucketError):
         return row
     return {

@@ -8,12 +8,15 @@ from typing import TYPE_CHECKING
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from thidua.clock import WallClock
+from services.tools.caretaker.backup_status import measure_uncopied, report_backups
+from services.tools.caretaker.off_machine import MountMissingError
+from thidua.clock import WallClock, parse_instant
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.tools.caretaker.backup_scheduler import BackupScheduler
+    from services.tools.operations.backup_report import Uncopied
 
 
 class BackupMetrics(Collector):
@@ -21,11 +24,16 @@ class BackupMetrics(Collector):
 
     def __init__(self, scheduler: BackupScheduler) -> None:
         self._scheduler = scheduler
+        self._uncopied: Uncopied | None = None
+
+    async def read_log(self) -> None:
+        """Measure what needs the stores, which :meth:`collect` cannot wait for."""
+        self._uncopied = await measure_uncopied(self._scheduler, WallClock().now())
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
         """Yield the current values."""
         now = WallClock().now()
-        report = self._scheduler.report(now)
+        report = report_backups(self._scheduler, now)
         yield GaugeMetricFamily(
             "thidua_backup_problems",
             "Backups that are overdue or failed verification.",
@@ -41,10 +49,25 @@ class BackupMetrics(Collector):
             "Time of the newest data that each backup task has stored.",
             labels=["task"],
         )
-        with suppress(OSError):
+        with suppress(OSError, MountMissingError):
             schedule = self._scheduler.schedule(now)
             if schedule:
                 for task, state in schedule.tasks.items():
                     if state.saved is not None:
                         saved.add_metric([task], state.saved.timestamp())
         yield saved
+        yield from self._collect_uncopied()
+
+    def _collect_uncopied(self) -> Iterator[GaugeMetricFamily]:
+        entries = GaugeMetricFamily(
+            "thidua_uncopied_entries", "Log entries that exist only on this machine."
+        )
+        since = GaugeMetricFamily(
+            "thidua_uncopied_since_timestamp_seconds",
+            "Arrival time of the first entry that exists only on this machine.",
+        )
+        if self._uncopied is not None:
+            entries.add_metric([], self._uncopied.entries)
+            if self._uncopied.since is not None:
+                since.add_metric([], parse_instant(self._uncopied.since).timestamp())
+        yield from (entries, since)

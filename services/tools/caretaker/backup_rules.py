@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
     from services.tools.backup.retention import BackupName
     from services.tools.caretaker.backup_state import (
+        AnyTask,
         Copies,
         EvidenceGaps,
         Failure,
@@ -36,10 +37,15 @@ CONFIRMED_COPY_DAYS: Final = 8
 VAULT_DAYS: Final = 28
 """The age at which a backup of the vault is deleted. An erased name must be gone from all copies within 30 days."""
 _NIGHT: Final = datetime(2000, 1, 1, 2, tzinfo=LOCAL)
-_LABELS: Final[dict[Task, tuple[str, str]]] = {
+_LABELS: Final[dict[AnyTask, tuple[str, str]]] = {
     "backup": ("sao lưu", "the backup"),
     "bucket": ("chép bản sao lưu lên kho S3", "the copy of the backup to the bucket"),
     "vault": ("sao lưu kho dữ liệu cá nhân", "the backup of the vault"),
+    "extra-backup": ("sao lưu bổ sung", "the extra backup"),
+    "extra-bucket": (
+        "chép bản sao lưu bổ sung lên kho S3",
+        "the copy of the extra backup to the bucket",
+    ),
 }
 
 
@@ -51,14 +57,19 @@ def is_due(task: Task, schedule: Schedule, interval: timedelta, now: datetime) -
     The copy to the bucket is due as soon as there is a new backup.
     """
     state = schedule.tasks[task]
-    if (failure := state.failure) is not None:
-        return not failure.at <= now < failure.at + retry_delay(failure)
+    if state.failure is not None:
+        return not is_waiting_to_retry(state, now)
     if task == "bucket":
         latest = schedule.tasks["backup"].saved
         return latest is not None and latest != state.saved
     period_start = now - (now - _NIGHT) % interval
     # A time in the future was recorded while the clock was ahead.
     return state.saved is None or not period_start <= state.saved <= now
+
+
+def is_waiting_to_retry(state: TaskState, now: datetime) -> bool:
+    failure = state.failure
+    return failure is not None and failure.at <= now < failure.at + retry_delay(failure)
 
 
 def retry_delay(failure: Failure) -> timedelta:
@@ -81,6 +92,7 @@ def assess_backups(
     gaps: EvidenceGaps | None = None,
     *,
     folder: Path | None = None,
+    is_folder_elsewhere: bool = False,
     installation: Installation = DIRECT,
 ) -> BackupReport:
     """Return the report on the tasks in *schedule*, which has none if the backups to *folder* are off."""
@@ -92,10 +104,11 @@ def assess_backups(
             "the last backup failed verification",
             en_alone=f"the last backup, {latest.folder}, failed verification",
         )
-    for task, state in schedule.tasks.items():
+    for task, state in schedule.all_tasks.items():
         vietnamese, english = _LABELS[task]
         reason = "" if state.failure is None else f": {state.failure.reason}"
-        if _is_overdue(state, interval, now):
+        # An idle log needs no extra backups, so those are never overdue.
+        if task in schedule.tasks and _is_overdue(state, interval, now):
             age = (now - (state.saved or state.since)) // HOUR
             problems[f"{task}-overdue"] = concat(
                 both(
@@ -136,7 +149,10 @@ def assess_backups(
     sound = None
     if folder is not None and latest is not None and latest.proof != "fails":
         sound = folder / latest.folder
-    if warning := _backup_copy_warning(schedule, copies, now, sound, installation):
+    warning = None
+    if not (is_folder_elsewhere and schedule.tasks):
+        warning = _backup_copy_warning(schedule, copies, now, sound, installation)
+    if warning:
         warnings["backup-not-copied"] = warning
     elif latest is None and "backup" in schedule.tasks and schedule.tasks["backup"].saved is None:
         # After a restore, the copy that it was made from counts as stored off the machine.
@@ -189,7 +205,7 @@ def _backup_copy_warning(
         )
     text = (
         both("chưa có bản sao lưu nào ở ngoài máy này", "no backup is stored off this machine")
-        + " (THIDUA_BACKUP_BUCKET_URL)"
+        + " (THIDUA_BACKUP_BUCKET_URL, backups confirm-folder)"
         if days is None
         else both(
             f"bản sao lưu ở ngoài máy này đã {days} ngày",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from pathlib import Path
 from typing import Annotated, Final, Self
 
@@ -31,6 +32,8 @@ class BackupScheduleSettings(Settings):
     backup_dir: Path | None = None
     backup_hours: Annotated[float, Field(ge=0, le=24)] = 24
     """The interval between backups; 0 turns them off."""
+    backup_extra_minutes: Annotated[float, Field(ge=0, le=24 * 60)] = 1
+    """The delay between a change and its extra backup; 0 turns the extra backups off."""
     backup_keep_days: _Count = 7
     backup_keep_weeks: _Count = 4
     backup_keep_months: _Count = 0
@@ -38,8 +41,13 @@ class BackupScheduleSettings(Settings):
     backup_reserve: ByteSize = ByteSize(2 * 2**30)
     """The disk space that backups leave free. Redis needs up to twice its memory limit to rewrite its file."""
     backup_bucket_url: SecretStr | None = None
+    evidence_folder: Path | None = None
     vault_url: SecretStr | None = None
     vault_backup_dir: Path | None = None
+
+    @property
+    def interval(self) -> timedelta:
+        return timedelta(hours=self.backup_hours)
 
     @property
     def retention(self) -> Retention:

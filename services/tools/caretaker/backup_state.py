@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Final, Literal, TypeVar
+from typing import TYPE_CHECKING, Annotated, Final, Literal, TypeVar, get_args
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, ValidationError
 
+from services.tools.backup.history import LogEnd
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
+    from datetime import datetime
     from pathlib import Path
 
 SCHEDULE_FILE: Final = "schedule.json"
@@ -21,6 +23,9 @@ UNVERIFIED_FOLDER: Final = "unverified"
 
 Task = Literal["backup", "bucket", "vault"]
 """Backing up the log, copying that backup to the bucket, or backing up the vault."""
+ExtraTask = Literal["extra-backup", "extra-bucket"]
+"""Backing up the log after a change, or copying that extra backup to the bucket."""
+AnyTask = Task | ExtraTask
 
 
 class _Record(BaseModel):
@@ -36,17 +41,42 @@ class Failure(_Record):
     is_invalid: bool = False
 
 
+class Contents(_Record):
+    """What a backup holds: the log up to ``end``, and the undecided events and evidence files that were counted before it."""
+
+    end: LogEnd
+    waiting: int = 0
+    files: int = 0
+
+
 class TaskState(_Record):
     """
     The progress of a task that has written to ``target`` from the time ``since``.
 
-    ``saved`` is the time of the newest data that the task has stored there.
+    ``saved`` is the time of the newest data that the task has stored there, and ``contents`` describes that data
+    if it is known. The last successful run took ``seconds`` and finished at ``ended``.
     """
 
     target: str
     since: AwareDatetime
     saved: AwareDatetime | None = None
     failure: Failure | None = None
+    contents: Contents | None = None
+    seconds: float = 0
+    ended: AwareDatetime | None = None
+
+    def succeeded(
+        self, saved: datetime, contents: Contents | None, began: datetime, ended: datetime
+    ) -> TaskState:
+        """Return the state after a successful run."""
+        return TaskState(
+            target=self.target,
+            since=self.since,
+            saved=saved,
+            contents=contents,
+            seconds=max(0.0, (ended - began).total_seconds()),
+            ended=ended,
+        )
 
 
 class Schedule(_Record):
@@ -55,16 +85,37 @@ class Schedule(_Record):
     log: str
     series: Annotated[str, Field(pattern=r"^[0-9a-f]{8}$")]
     tasks: dict[Task, TaskState] = {}
+    extra_tasks: dict[ExtraTask, TaskState] = {}
+    """Apart from ``tasks``, because release 0.11.0 would discard the file, and its series, for an unknown task."""
 
-    def with_task(self, task: Task, state: TaskState) -> Schedule:
+    @property
+    def all_tasks(self) -> dict[AnyTask, TaskState]:
+        return dict([*self.tasks.items(), *self.extra_tasks.items()])
+
+    def with_task(self, task: AnyTask, state: TaskState) -> Schedule:
+        if task in get_args(ExtraTask):
+            return self.model_copy(update={"extra_tasks": {**self.extra_tasks, task: state}})
         return self.model_copy(update={"tasks": {**self.tasks, task: state}})
+
+    def after_success(self, task: AnyTask, state: TaskState) -> Schedule:
+        """Return the schedule after a task has succeeded. A regular backup makes up for failed extra ones."""
+        schedule = self.with_task(task, state)
+        if task != "backup":
+            return schedule
+        for extra_task, extra in self.extra_tasks.items():
+            changes = dict.fromkeys(["failure", "ended"])
+            if extra_task == "extra-backup":
+                changes |= dict.fromkeys(["saved", "contents"])
+            schedule = schedule.with_task(extra_task, extra.model_copy(update=changes))
+        return schedule
 
 
 class BackupCopy(_Record):
-    """The operator's statement that the backup made at ``made`` is stored at ``place``."""
+    """The operator's statement that the backup made at ``made`` is stored at ``place``. Release 0.11.0 recorded no ``end``."""
 
     made: AwareDatetime
     place: str
+    end: LogEnd | None = None
 
 
 class KeysCopy(_Record):

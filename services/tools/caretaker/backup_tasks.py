@@ -15,22 +15,34 @@ import typer
 from redis.exceptions import RedisError
 
 from services.reporting.database_url import parse_database_url
-from services.tools.backup.atomic_folder import DiskUse
+from services.tools.backup.atomic_folder import DiskUse, TargetExistsError, has_hard_links
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.commands import BackupSettings, allow_trimming, write_backup
-from services.tools.backup.evidence_copy import FROM_PREVIOUS, NOT_FOUND, noted_files
-from services.tools.backup.marker import record_backup, record_verification
+from services.tools.backup.evidence_copy import CONTENTS, FROM_PREVIOUS, NOT_FOUND, noted_files
+from services.tools.backup.history import History
+from services.tools.backup.manifest import read_manifest
+from services.tools.backup.marker import (
+    extra_marker_path,
+    read_backup_marker,
+    record_backup,
+    record_extra_backup,
+    record_verification,
+)
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker.backup_scheduler import list_backups, log_identifier
+from services.tools.backup.rotation import select_expired, select_superseded
+from services.tools.caretaker.backup_folder import BackupFolder
+from services.tools.caretaker.backup_scheduler import log_identifier
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_state import (
     EVIDENCE_FILE,
     UNVERIFIED_FOLDER,
     WORK_FOLDER,
     EvidenceGaps,
+    read_record,
     write_record,
 )
+from services.tools.caretaker.off_machine import check_mount
 from services.tools.operations.doctor import redact_secrets
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import POLICY_FILE, RECORD
@@ -48,9 +60,12 @@ from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from datetime import datetime
 
-NICENESS: Final = 10
-"""The services have priority over a backup."""
+    from services.tools.backup.manifest import Manifest
+
+NICENESS: Final = 15
+"""This leaves a backup about a thirtieth of a core that a service wants too."""
 
 
 class VaultMissingError(StopError):
@@ -65,15 +80,63 @@ class VaultMissingError(StopError):
 
 
 def back_up_log(settings: BackupScheduleSettings, name: BackupName, previous: str | None) -> None:
-    """Make a backup that shares unchanged files with the *previous* one, and give it its name once it is verified."""
-    folder, home = settings.require_backup_dir(), settings.home
-    draft, target = folder / WORK_FOLDER / str(name), folder / str(name)
+    """Make a regular backup that shares unchanged files with the *previous* one, and allow the log to be trimmed."""
+    folder = settings.require_backup_dir()
+    target = folder / str(name)
+    disk_use = DiskUse(folder / previous if previous else None, settings.backup_reserve)
+    draft, manifest, sha256 = _write_verified_draft(settings, name, disk_use)
+    _move(draft, target)
+    _record_gaps(settings, manifest)
+    record_backup(target, manifest, sha256)
+    _record_success(target)
+    # The backup is complete without this. Trimming then waits for the next one.
+    with suppress(RedisError, OSError, RetryError):
+        asyncio.run(allow_trimming(BackupSettings.with_overrides(origin="unknown"), manifest))
+
+
+def back_up_change(settings: BackupScheduleSettings, name: BackupName, previous: str) -> None:
+    """Make an extra backup, which does not read the evidence that it shares with the *previous* one."""
+    folder = settings.require_backup_dir()
+    target = folder / str(name)
+    disk_use = _plan_extra_backup(folder, folder / previous, settings.backup_reserve)
+    draft, manifest, sha256 = _write_verified_draft(settings, name, disk_use)
+    if target.exists():
+        raise TargetExistsError(target)
+    # Before the backup has its name, so that no interruption can make it pass for a regular one.
+    record_extra_backup(target, manifest, sha256)
+    _move(draft, target)
+    earlier = read_record(EvidenceGaps, folder / EVIDENCE_FILE, log_identifier(settings.home) or "")
+    # A damaged file in the store has not been read, so it is not known to be repaired.
+    _record_gaps(settings, manifest, earlier.recovered if earlier else ())
+    _record_success(target)
+
+
+def _plan_extra_backup(folder: Path, previous: Path, reserve: int) -> DiskUse:
+    manifest = read_manifest(previous)
+    if not has_hard_links(folder / WORK_FOLDER):
+        # The next regular backup needs as much space again, and must not fail because of this one.
+        return DiskUse(previous, reserve + manifest.total_bytes)
+    others = (folder / str(name) for name in BackupFolder(folder).extra_names())
+    markers = [read_backup_marker(backup) for backup in (previous, *others)]
+    if any(marker is not None and marker.proof == "fails" for marker in markers):
+        return DiskUse(previous, reserve)
+    trusted = {file.path: file for file in manifest.files if file.path.startswith(CONTENTS)}
+    return DiskUse(previous, reserve, trusted)
+
+
+def _write_verified_draft(
+    settings: BackupScheduleSettings, name: BackupName, disk_use: DiskUse
+) -> tuple[Path, Manifest, str]:
+    """Write and verify a backup in the work folder; return its path, its manifest and the manifest's SHA-256."""
+    folder = settings.require_backup_dir()
+    home = settings.home
+    draft = folder / WORK_FOLDER / str(name)
     sources = BackupSettings.with_overrides(origin="unknown")
     # The oldest genesis records lack the archive's public key, and this process may not read the private one.
     policy_file = None if GenesisRecord.read(home).archive_vkey else home / POLICY_FILE
     policy = load_trust_policy(policy_file, home, sources.archive_dir)
-    disk_use = DiskUse(folder / previous if previous else None, settings.backup_reserve)
-    files, engine = tuple(_configuration_files(settings)), sources.open_database()
+    files = tuple(_configuration_files(settings))
+    engine = sources.open_database()
     try:
         manifest, sha256 = asyncio.run(
             write_backup(sources, policy, draft, engine, files, disk_use, fills_evidence_gaps=True)
@@ -82,38 +145,48 @@ def back_up_log(settings: BackupScheduleSettings, name: BackupName, previous: st
         if engine is not None:
             engine.dispose()
     try:
-        verify_backup(draft, policy, allow_noted_gaps=True)
+        verify_backup(draft, policy, allow_noted_gaps=True, unread=disk_use.trusted)
     except VERIFICATION_ERRORS:
         shutil.rmtree(folder / UNVERIFIED_FOLDER, ignore_errors=True)
         draft.rename(folder / UNVERIFIED_FOLDER)
         raise
-    _move(draft, target)
+    check_mount(home, folder)
+    return draft, manifest, sha256
+
+
+def _record_gaps(
+    settings: BackupScheduleSettings, manifest: Manifest, recovered_earlier: tuple[str, ...] = ()
+) -> None:
+    recovered = {*recovered_earlier, *noted_files(manifest.absent, FROM_PREVIOUS)}
     gaps = EvidenceGaps(
-        log=log_identifier(home) or "",
+        log=log_identifier(settings.home) or "",
         missing=noted_files(manifest.absent, NOT_FOUND),
-        recovered=noted_files(manifest.absent, FROM_PREVIOUS),
+        recovered=tuple(sorted(recovered)),
     )
-    write_record(folder / EVIDENCE_FILE, gaps)
-    record_backup(target, manifest, sha256)
+    write_record(settings.require_backup_dir() / EVIDENCE_FILE, gaps)
+
+
+def _record_success(target: Path) -> None:
     record_verification(target, "whole", WallClock().now())
-    shutil.rmtree(folder / UNVERIFIED_FOLDER, ignore_errors=True)
-    # The backup is complete without this. Trimming then waits for the next one.
-    with suppress(RedisError, OSError, RetryError):
-        asyncio.run(allow_trimming(sources, manifest))
+    shutil.rmtree(target.parent / UNVERIFIED_FOLDER, ignore_errors=True)
 
 
-def copy_to_bucket(settings: BackupScheduleSettings, name: BackupName) -> None:
-    """Upload a backup, and then delete the expired ones from the bucket."""
+def copy_to_bucket(settings: BackupScheduleSettings, name: BackupName, now: datetime) -> None:
+    """Upload a backup, and then delete from the bucket what it replaces and, after a regular one, what has expired."""
+    folder = settings.require_backup_dir() / str(name)
     with closing(BackupBucket(settings.require_bucket_address())) as bucket:
-        bucket.upload(settings.require_backup_dir() / str(name), name)
-        bucket.rotate(settings.retention, name, WallClock().now())
+        bucket.upload(folder, name)
+        doomed = select_superseded(bucket, name, History.of_backup(folder, read_manifest(folder)))
+        if not extra_marker_path(folder).exists():
+            doomed += select_expired(bucket, settings.retention, name, now)
+        bucket.delete(name.series, doomed)
 
 
 def back_up_vault(url: str, folder: Path, name: BackupName) -> None:
     """Back up the vault into *folder* and read the copy back. A vault that was never created is skipped."""
     address = parse_database_url(url)
     if address.get_backend_name() == "sqlite" and not Path(address.database or "").exists():
-        if list_backups(folder):
+        if BackupFolder(folder).names():
             raise VaultMissingError(Path(address.database or ""))
         return
     draft = folder / WORK_FOLDER / str(name)
@@ -146,15 +219,26 @@ def _run(task: str, text: str, previous: str | None = None) -> None:
         raise ValueError(text)
     if task == "backup":
         back_up_log(settings, name, previous)
-    elif task == "bucket":
-        copy_to_bucket(settings, name)
-    elif settings.vault_url and settings.vault_backup_dir:
+    elif task == "extra-backup" and previous is not None:
+        back_up_change(settings, name, previous)
+    elif task in {"bucket", "extra-bucket"}:
+        copy_to_bucket(settings, name, WallClock().now())
+    elif task == "vault" and settings.vault_url and settings.vault_backup_dir:
         back_up_vault(settings.vault_url.get_secret_value(), settings.vault_backup_dir, name)
+
+
+def _give_way() -> None:
+    """Lower this process's priority below that of the services."""
+    os.nice(NICENESS)
+    # Linux may share the CPU between sessions first, and `thidua serve` gives each service, and the caretaker, its own.
+    if os.getsid(0) == os.getppid():
+        with suppress(OSError):
+            Path("/proc/self/autogroup").write_text(str(NICENESS), encoding="ascii")
 
 
 def main() -> int:
     """Run the task named on the command line and return the exit code. The error output is shown to operators."""
-    os.nice(NICENESS)
+    _give_way()
     try:
         with exit_on_error():
             _run(*sys.argv[1:])

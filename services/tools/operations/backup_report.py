@@ -2,9 +2,38 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+from typing import Final
+
 from pydantic import BaseModel, ConfigDict, InstanceOf
 
 from services.tools.operations.backup_marker import BackupMarker
+
+STATE_UNKNOWN: Final = "backup-state"
+"""The key of the problem that the backup folder cannot be read, so that nothing is known about the backups."""
+
+
+@dataclass(frozen=True, slots=True)
+class Uncopied:
+    """The number of entries that exist only on this machine, and the arrival time of the first."""
+
+    entries: int
+    since: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class ExtraBackups:
+    """
+    The pace of the extra backups, and the name of the newest one unless a regular backup has replaced it.
+
+    One is made ``delay_seconds`` after a change, but no sooner than ``pause_seconds`` after the last one, which
+    took ``duration_seconds``.
+    """
+
+    latest: str | None
+    delay_seconds: int
+    duration_seconds: int
+    pause_seconds: int
 
 
 class BackupReport(BaseModel):
@@ -18,6 +47,7 @@ class BackupReport(BaseModel):
 
     latest: BackupMarker | None = None
     hours: float | None = None
+    extra: ExtraBackups | None = None
     # A plain "str" would copy a message, and drop its wording in each language.
     problems: dict[str, InstanceOf[str]] = {}
     warnings: dict[str, InstanceOf[str]] = {}

@@ -23,6 +23,8 @@ from thidua.tlog.policy import Policy
 if TYPE_CHECKING:
     from pathlib import Path
 
+FOLDER_CONFIRMATION: Final = "backup-mount.json"
+"""The file beside the record that describes this machine's backup folder. No copy of the keys includes it."""
 _EXAMPLE: Final = re.compile(r"(^|[./])example([./]|$)")
 """The domain label that RFC 2606 reserves for examples, which nobody can own."""
 

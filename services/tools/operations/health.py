@@ -14,7 +14,12 @@ from typing import Any, Final, Literal
 
 from services.access.mode import Mode
 from services.tools.operations.backup_marker import BackupMarker
-from services.tools.operations.backup_report import BackupReport
+from services.tools.operations.backup_report import (
+    STATE_UNKNOWN,
+    BackupReport,
+    ExtraBackups,
+    Uncopied,
+)
 from services.tools.operations.key_changes import recent_key_changes
 from services.tools.operations.problems import Kind, Problem
 from services.tools.operations.readiness_words import with_vietnamese
@@ -118,6 +123,7 @@ class CaretakerStatus:
     failing_recipients: tuple[str, ...] = ()
     damage: tuple[str, ...] = ()
     """The warnings about damaged files that a start has found."""
+    uncopied: Uncopied | None = None
 
     def in_language(self, language: Language | None) -> CaretakerStatus:
         """Return the status with its messages in one language, because JSON keeps only one wording of each."""
@@ -244,6 +250,8 @@ class HealthReport:
     backup_hours: float | None
     backup: Backup | None
     never_backed_up: bool
+    extra_backups: ExtraBackups | None
+    uncopied: Uncopied | None
     commit_point: CommitPointStatus | None
     problems: tuple[Problem, ...]
     warnings: tuple[str, ...]
@@ -323,7 +331,11 @@ def assess_health(
         redis_memory_bytes=int(max(_values(now, "thidua_redis_memory_bytes"), default=0)) or None,
         backup_hours=now.backup_hours if scheduled is None else scheduled.hours,
         backup=now.backup if scheduled is None else Backup.from_marker(scheduled.latest),
-        never_backed_up=scheduled is not None and scheduled.latest is None,
+        never_backed_up=scheduled is not None
+        and scheduled.latest is None
+        and STATE_UNKNOWN not in scheduled.problems,
+        extra_backups=None if now.caretaker is None else now.caretaker.backups.extra,
+        uncopied=None if now.caretaker is None else now.caretaker.uncopied,
         commit_point=commit_point,
         problems=problems,
         warnings=tuple(_warnings(now, commit_point)),

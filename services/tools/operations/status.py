@@ -43,7 +43,7 @@ from services.tools.operations.health import (
 from services.tools.operations.parked import fetch_parked_entries, read_parked_entries
 from services.tools.operations.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation
-from thidua._language import Language, Message, both, concat, join, labelled
+from thidua._language import Bilingual, Language, Message, both, concat, join, labelled
 from thidua.cli._help import command_help
 from thidua.cli._terminal import chosen_language, echo
 from thidua.cli.answers import AsJson, Exit, note, show
@@ -54,6 +54,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.tools.operations.backup_marker import BackupMarker
+    from services.tools.operations.backup_report import ExtraBackups, Uncopied
     from services.tools.operations.health import Figures
 
 PORTS: Final = {
@@ -71,6 +72,7 @@ PUBLISHED: Final = frozenset({"door", "web"})
 """The processes whose ports Compose publishes on the host."""
 PAGES: Final = "web"
 TIMEOUT: Final = 5.0
+MINUTE: Final = 60
 HOUR: Final = 3600.0
 CARETAKER_STATUS_PATH: Final = "/health/status"
 CARETAKER_STATUS: Final = TypeAdapter(CaretakerStatus)
@@ -256,6 +258,11 @@ def format_report(report: HealthReport) -> Iterator[str]:
     hours = "?" if report.backup_hours is None else f"{report.backup_hours:.0f} h"
     yield labelled(both("bộ nhớ Redis", "Redis memory"), 30, _describe_memory(report))
     yield labelled(both("sao lưu", "backup"), 30, hours, _describe_backup(report.backup))
+    if report.extra_backups is not None:
+        pace = _describe_extra_backups(report.extra_backups)
+        yield labelled(both("sao lưu bổ sung", "extra backups"), 30, pace)
+    uncopied = _describe_uncopied(report.uncopied)
+    yield labelled(both("chỉ có ở máy này", "only here"), 30, uncopied)
 
 
 @command_help(
@@ -541,6 +548,40 @@ def _describe_backup(backup: Backup | None) -> str:
         labels[backup.proof],
         " ",
         _format_time(backup.proved),
+    )
+
+
+def _describe_extra_backups(extra: ExtraBackups) -> str:
+    delay = _format_duration(extra.delay_seconds)
+    pause = _format_duration(extra.pause_seconds)
+    duration = _format_duration(extra.duration_seconds)
+    if extra.pause_seconds <= extra.delay_seconds:
+        return both(f"{delay.vi} sau mỗi thay đổi", f"{delay.en} after a change")
+    return both(
+        f"{delay.vi} sau mỗi thay đổi, nhưng cách nhau ít nhất {pause.vi} vì lần trước mất {duration.vi}",
+        f"{delay.en} after a change, but at least {pause.en} apart because the last one took {duration.en}",
+    )
+
+
+def _format_duration(seconds: int) -> Bilingual:
+    if seconds < 2 * MINUTE:
+        return Bilingual(f"{seconds} giây", f"{seconds} s")
+    minutes = round(seconds / MINUTE)
+    return Bilingual(f"{minutes} phút", f"{minutes} min")
+
+
+def _describe_uncopied(uncopied: Uncopied | None) -> str:
+    if uncopied is None:
+        return "?"
+    if not uncopied.entries:
+        return both("không có mục nào", "no entries")
+    noun = "entries"
+    if uncopied.entries == 1:
+        noun = "entry"
+    return concat(
+        both(f"{uncopied.entries} mục, từ", f"{uncopied.entries} {noun}, since"),
+        " ",
+        _format_time(uncopied.since),
     )
 
 

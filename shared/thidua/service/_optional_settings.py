@@ -45,6 +45,9 @@ FEATURES: Final = {
         # The default retention could delete backups that the operator meant to keep.
         {"BACKUP_HOURS": "0"},
     ),
+    "extra-backups": Feature(
+        "sao lưu bổ sung", "extra backups", "BACKUP_EXTRA_MINUTES", {"BACKUP_EXTRA_MINUTES": "0"}
+    ),
     "backup-bucket": Feature(
         "chép bản sao lưu lên kho S3", "copying backups to the bucket", "BACKUP_BUCKET_URL"
     ),

@@ -5,7 +5,13 @@ from services.tools.backup.manifest import LogSummary, Manifest
 
 
 def write_small_backup(
-    folder, files, origin="thidua.test/p0", made="2026-11-24T19:00:00.000Z", position=1
+    folder,
+    files,
+    origin="thidua.test/p0",
+    made="2026-11-24T19:00:00.000Z",
+    position=1,
+    sealed=1,
+    root="0" * 64,
 ):
     """Write *files*, a mapping of paths to contents, with a manifest; return the manifest and its hash."""
     with AtomicFolderWriter(folder) as draft:
@@ -15,7 +21,7 @@ def write_small_backup(
             origin=origin,
             made=made,
             release="0.3.0",
-            log=LogSummary(position=position, sealed=1, root="0" * 64, checkpoint="", final=True),
+            log=LogSummary(position=position, sealed=sealed, root=root, checkpoint="", final=True),
             figures=None,
             waiting=0,
             evidence=None,

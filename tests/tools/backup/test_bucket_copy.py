@@ -11,6 +11,7 @@ from typer.testing import CliRunner
 from services.tools.backup.bucket_copy import RECHECK_DAYS, BackupBucket, UploadDiffersError
 from services.tools.backup.manifest import InvalidBackupError, manifest_sha256
 from services.tools.backup.retention import BackupName, Retention
+from services.tools.backup.rotation import select_expired
 from services.tools.caretaker.backup_commands import app
 from tests.tools.backup.small_backups import write_small_backup
 from thidua.service._bucket import Bucket
@@ -60,7 +61,7 @@ def test_rotation_keeps_shared_files_and_everything_of_another_host(
     other = upload(0, B, {"a": b"same", "b": b"old"})
     upload(0, A, {"a": b"same", "b": b"old"})
     new = upload(40, A, {"a": b"same", "x/b": b"new", "empty": b""})
-    backups.rotate(Retention(7, 4, 0), new, new.made)
+    backups.delete(A, select_expired(backups, Retention(7, 4, 0), new, new.made))
     assert backups.names() == [other, new]
     assert set(bucket.names(f"backups/files/{A}/")) == set(map(object_of, (b"same", b"new", b"")))
     for name in (other, new):

@@ -13,10 +13,11 @@ from services.tools.backup.checking import verify_backup
 from services.tools.backup.evidence_copy import EvidenceBackupCopier
 from services.tools.backup.manifest import InvalidBackupError, manifest_sha256, read_manifest
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker import backup_scheduler
+from services.tools.caretaker import task_process
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_status import report_backups
 from services.tools.caretaker.backup_tasks import back_up_log
 from services.tools.operations.backup_marker import FILE, read_marker
 from services.tools.operations.provision import render_redis_acl
@@ -117,16 +118,14 @@ def test_a_backup_that_fails_verification_is_set_aside_and_allows_no_trimming(
 
 
 def test_a_backup_onto_a_full_disk_leaves_nothing_and_fails_the_status(store, folder, monkeypatch):
-    monkeypatch.setattr(
-        backup_scheduler, "TASK_COMMAND", (sys.executable, "-c", TASK_ON_A_FULL_DISK)
-    )
+    monkeypatch.setattr(task_process, "TASK_COMMAND", (sys.executable, "-c", TASK_ON_A_FULL_DISK))
     result = CliRunner().invoke(app, ["run"])
     assert (result.exit_code, "No space left" in result.output) == (1, True), result.output
     assert [path.name for path in folder.iterdir()] == ["schedule.json"]
     assert store.get(Names().backup) is None
     now = real_now()
     scheduler = BackupScheduler(BackupScheduleSettings.from_environment(), {}, lambda: now)
-    assert "No space left" in scheduler.report(now).problems["backup-failed"]
+    assert "No space left" in report_backups(scheduler, now).problems["backup-failed"]
 
 
 def test_lost_evidence_is_taken_from_the_previous_backup_or_else_reported(
@@ -141,7 +140,7 @@ def test_lost_evidence_is_taken_from_the_previous_backup_or_else_reported(
     back_up_log(settings, first, "previous")
     [content] = (folder / str(first)).glob("evidence/files/*/*")
     assert list((folder / str(first)).glob(f"evidence/uses/{content.name}/*.json"))
-    report = scheduler.report(now)
+    report = report_backups(scheduler, now)
     assert (report.problems, content.name in report.warnings["evidence-only-in-backup"]) == (
         {},
         True,
@@ -149,7 +148,7 @@ def test_lost_evidence_is_taken_from_the_previous_backup_or_else_reported(
 
     content.write_bytes(b"damaged")
     back_up_log(settings, second, str(first))
-    assert content.name in scheduler.report(now).problems["evidence-missing"]
+    assert content.name in report_backups(scheduler, now).problems["evidence-missing"]
     with pytest.raises(InvalidBackupError, match=content.name):
         verify_backup(folder / str(second), played.house.policy)
     (tmp_path / "new").mkdir()

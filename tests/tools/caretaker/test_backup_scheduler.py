@@ -13,17 +13,14 @@ from types import SimpleNamespace
 
 import pytest
 from prometheus_client import CollectorRegistry
-from typer.testing import CliRunner
 
 from services.tools.backup.marker import record_verification
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker import backup_scheduler
-from services.tools.caretaker.backup_commands import app
+from services.tools.caretaker import backup_scheduler, task_process
+from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_rules import assess_backups
-from services.tools.caretaker.backup_scheduler import BackupScheduler, list_backups
-from services.tools.caretaker.backup_settings import BackupScheduleSettings
-from services.tools.caretaker.backup_state import TaskState
+from services.tools.caretaker.backup_state import Schedule, TaskState
 from services.tools.caretaker.backup_tasks import VaultMissingError, back_up_vault
 from services.tools.operations.key_digests import key_digests
 from services.tools.operations.suggestions import FOLDER, PLACE
@@ -31,58 +28,18 @@ from services.tools.vault.backup import read_vault_backup
 from services.tools.vault.store import Vault
 from tests.audit.persons import row
 from tests.tools.backup.small_backups import write_small_backup
+from tests.tools.caretaker.machines import Machine
 from tests.tools.caretaker.scripted_task import TASK
-from thidua.clock import LOCAL, format_instant
+from thidua.clock import format_instant
 from thidua.errors import SettingsError
 
 BUCKET = "http://key:secret@127.0.0.1:1/bucket"
 NOT_COPIED = {"backup-not-copied", "keys-not-copied"}
 
 
-class Machine:
-    def __init__(self, root, home="home"):
-        self.root, self.home, self.folder = root, root / home, root / "backups"
-        self.now = datetime(2020, 11, 25, 15, tzinfo=LOCAL)
-        (self.home / "keys").mkdir(parents=True)
-        (self.home / "keys" / "units.pem").write_text("first key")
-        self.initialise_log("first")
-        self.start()
-
-    def initialise_log(self, root_key):
-        record = {"origin": "thidua.test/p0", "root_spki": root_key, "archive_vkey": "key"}
-        (self.home / "founded.json").write_text(json.dumps(record))
-
-    def start(self, **settings):
-        defaults = {"backup_dir": self.folder, "backup_reserve": 1, "home": self.home}
-        parsed = BackupScheduleSettings(**defaults | settings, key_digests=key_digests(self.home))
-        environment = {"ROOT": str(self.root), "PATH": os.environ["PATH"]}
-        self.scheduler = BackupScheduler(parsed, environment, lambda: self.now)
-
-    async def tasks_after(self, **time):
-        """Advance the clock and return the tasks that then run."""
-        self.now += timedelta(**time)
-        (self.root / "runs").write_text("")
-        await self.scheduler.run_due_tasks()
-        return (self.root / "runs").read_text().split()
-
-    def fail(self, task, code=1):
-        (self.root / f"fail-{task}").write_text(str(code))
-
-    def repair(self, task):
-        (self.root / f"fail-{task}").unlink()
-
-    @property
-    def report(self):
-        return self.scheduler.report(self.now)
-
-    def command(self, *arguments):
-        environment = {"THIDUA_BACKUP_DIR": str(self.folder), "THIDUA_HOME": str(self.home)}
-        return CliRunner().invoke(app, list(map(str, arguments)), env=environment)
-
-
 @pytest.fixture
 def machine(tmp_path, monkeypatch):
-    monkeypatch.setattr(backup_scheduler, "TASK_COMMAND", ("/bin/sh", "-c", TASK, "task"))
+    monkeypatch.setattr(task_process, "TASK_COMMAND", ("/bin/sh", "-c", TASK, "task"))
     return Machine(tmp_path)
 
 
@@ -202,7 +159,7 @@ async def test_expired_backups_are_deleted_even_from_a_full_disk(machine, monkey
     fill_the_disk(monkeypatch)
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=0))
     await machine.tasks_after(days=60)
-    assert (len(list_backups(machine.folder)), list_backups(vault)) == (1, [])
+    assert (len(BackupFolder(machine.folder).names()), BackupFolder(vault).names()) == (1, [])
     assert "0 MiB free" in machine.report.problems["backup-overdue"]
 
 
@@ -266,7 +223,10 @@ async def test_backups_of_the_vault_expire_even_if_no_new_one_succeeds(machine):
     assert await machine.tasks_after() == ["backup", "vault"]
     machine.fail("vault")
     await machine.tasks_after(days=27)
-    assert (len(list_backups(folder)), machine.report.problems.keys()) == (1, {"vault-overdue"})
+    assert (len(BackupFolder(folder).names()), machine.report.problems.keys()) == (
+        1,
+        {"vault-overdue"},
+    )
     await machine.tasks_after(days=1)
     assert list(folder.iterdir()) == []
 
@@ -275,7 +235,7 @@ def test_the_vault_is_backed_up_once_it_exists_and_its_loss_is_an_error(machine,
     url, folder = f"sqlite:///{tmp_path}/vault.sqlite3", tmp_path / "vault-backups"
     name = BackupName(machine.now, "0000000a")
     back_up_vault(url, folder, name)
-    assert (list_backups(folder), (tmp_path / "vault.sqlite3").exists()) == ([], False)
+    assert (BackupFolder(folder).names(), (tmp_path / "vault.sqlite3").exists()) == ([], False)
     vault = Vault(url)
     vault.put(row())
     vault.close()
@@ -445,7 +405,9 @@ def test_a_copy_that_was_moved_away_is_called_missing_and_not_damaged(machine):
 
 def test_a_restored_machine_is_told_to_back_up_although_its_source_is_stored_elsewhere():
     now = datetime(2026, 11, 25, tzinfo=UTC)
-    schedule = SimpleNamespace(tasks={"backup": TaskState(target="backups", since=now)})
+    schedule = Schedule(
+        log="", series="0000000a", tasks={"backup": TaskState(target="backups", since=now)}
+    )
     copies = SimpleNamespace(backup=SimpleNamespace(made=now), keys=None)
 
     report = assess_backups(schedule, None, copies, "", timedelta(days=1), now)

@@ -9,7 +9,7 @@ import pytest
 import uvicorn
 from structlog.testing import capture_logs
 
-from services.tools.caretaker import app, backup_scheduler
+from services.tools.caretaker import app, task_process
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.operations.health import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
@@ -39,7 +39,7 @@ def alerts(tmp_path, monkeypatch):
         "THIDUA_ALERTS_FILE": file,
     }.items():
         monkeypatch.setenv(name, str(value))
-    monkeypatch.setattr(backup_scheduler, "TASK_COMMAND", ("/bin/sh", "-c", TASK, "task"))
+    monkeypatch.setattr(task_process, "TASK_COMMAND", ("/bin/sh", "-c", TASK, "task"))
     monkeypatch.setattr(app, "BACKUP_DELAY_SECONDS", 0)
     monkeypatch.setattr(app, "BACKUP_POLL_SECONDS", 0.01)
     return file

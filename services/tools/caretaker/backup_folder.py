@@ -1,0 +1,102 @@
+"""The folder of the scheduled backups: its backups, its lock and its space for unfinished work."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import shutil
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+import structlog
+
+from services.tools.backup.manifest import read_manifest
+from services.tools.backup.marker import EXTRA_SUFFIX, extra_marker_path
+from services.tools.backup.retention import parse_backup_names
+from services.tools.caretaker.backup_state import WORK_FOLDER
+from thidua._language import both, concat
+from thidua.errors import RetryError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+    from pathlib import Path
+
+    from services.tools.backup.manifest import Manifest
+    from services.tools.backup.retention import BackupName
+
+log = structlog.get_logger(__name__)
+
+PRIVATE: Final = 0o700
+
+
+class BackupRunningError(RetryError):
+    """Another process is running a backup task in the same folder."""
+
+    def __init__(self, folder: Path) -> None:
+        super().__init__(
+            concat(f"{folder}: ", both("đang có một lần sao lưu khác", "another backup is running"))
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class BackupFolder:
+    """The scheduled backups in the folder ``path``."""
+
+    path: Path
+
+    def names(self) -> list[BackupName]:
+        """Return the names of the backups of all series, oldest first."""
+        if not self.path.is_dir():
+            return []
+        return parse_backup_names(
+            child.name for child in self.path.iterdir() if child.is_dir() and not child.is_symlink()
+        )
+
+    def extra_names(self) -> list[BackupName]:
+        """Return the names that are marked as extra backups. An interrupted task leaves one without a backup."""
+        markers = self.path.glob(f"*{EXTRA_SUFFIX}")
+        return parse_backup_names(marker.name.removesuffix(EXTRA_SUFFIX) for marker in markers)
+
+    def read_manifest(self, name: BackupName) -> Manifest:
+        return read_manifest(self.path / str(name))
+
+    def delete(self, series: str, names: Iterable[BackupName]) -> None:
+        """Delete backups, and the markers of a *series* that describe no backup."""
+        for name in sorted(set(names)):
+            # Renamed first, so that an interruption leaves no incomplete folder with a backup's name.
+            doomed = self.path / WORK_FOLDER
+            shutil.rmtree(doomed, ignore_errors=True)
+            shutil.rmtree((self.path / str(name)).rename(doomed))
+            log.info("backup_deleted", name=str(name))
+        for name in set(self.extra_names()) - set(self.names()):
+            if name.series == series:
+                extra_marker_path(self.path / str(name)).unlink()
+
+    def create(self) -> None:
+        self.path.mkdir(mode=PRIVATE, parents=True, exist_ok=True)
+
+    @contextmanager
+    def lock(self) -> Iterator[int]:
+        """Create and lock the folder, and yield the descriptor that holds the lock. Raises :class:`BackupRunningError`."""
+        self.create()
+        descriptor = os.open(self.path, os.O_RDONLY)
+        try:
+            try:
+                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise BackupRunningError(self.path) from None
+            yield descriptor
+        finally:
+            os.close(descriptor)
+
+    @contextmanager
+    def work_folder(self) -> Iterator[Path]:
+        """Yield an empty subfolder for unfinished work, and delete it afterwards."""
+        work = self.path / WORK_FOLDER
+        shutil.rmtree(work, ignore_errors=True)
+        work.mkdir(mode=PRIVATE)
+        try:
+            yield work
+        finally:
+            shutil.rmtree(work, ignore_errors=True)

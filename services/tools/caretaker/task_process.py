@@ -1,0 +1,111 @@
+"""
+The child process in which a backup task runs.
+
+The caretaker therefore stays small, survives a task that runs out of memory, and can stop one that fills the disk.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+import sys
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+import structlog
+
+from thidua._language import both, concat
+from thidua.cli._terminal import LANGUAGE_VARIABLE
+from thidua.errors import ThiduaError
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from services.tools.caretaker.backup_folder import BackupFolder
+
+log = structlog.get_logger(__name__)
+
+TASK_COMMAND: Final = (sys.executable, "-P", "-m", "services.tools.caretaker.backup_tasks")
+TASK_HOURS: Final = 12
+WATCH_SECONDS: Final = 0.25
+EXIT_INVALID: Final = 4
+MAX_REASON_LENGTH: Final = 600
+MIB: Final = 1 << 20
+
+
+class TaskFailedError(ThiduaError):
+    """A task failed or was stopped. ``is_invalid`` means that a backup failed verification."""
+
+    def __init__(self, reason: str, *, is_invalid: bool = False) -> None:
+        super().__init__(" ".join(reason.split())[:MAX_REASON_LENGTH])
+        self.is_invalid = is_invalid
+
+
+@dataclass(frozen=True, slots=True)
+class TaskRunner:
+    """A runner of tasks that read their settings from ``environment``, and must leave ``reserve`` bytes free."""
+
+    environment: Mapping[str, str]
+    reserve: int
+
+    async def run(self, arguments: tuple[str, ...], lock: int, folder: BackupFolder | None) -> None:
+        """Run a task's process, and stop it if the disk of the *folder* that it writes to gets too full."""
+        environment = dict(self.environment)
+        # The child's errors are stored, for readers of either language.
+        environment.pop(LANGUAGE_VARIABLE, None)
+        with ExitStack() as stack:
+            if folder is not None:
+                environment["TMPDIR"] = str(stack.enter_context(folder.work_folder()))
+            self._check_reserve(folder)
+            # The child inherits the lock. If this process is killed, nothing deletes what the child still reads.
+            child = await asyncio.create_subprocess_exec(
+                *TASK_COMMAND,
+                *arguments,
+                env=environment,
+                stdin=asyncio.subprocess.DEVNULL,
+                stderr=asyncio.subprocess.PIPE,
+                pass_fds=[lock],
+            )
+            finished = asyncio.ensure_future(child.communicate())
+            try:
+                async with asyncio.timeout(TASK_HOURS * 3600):
+                    while not (await asyncio.wait([finished], timeout=WATCH_SECONDS))[0]:
+                        self._check_reserve(folder)
+            except TimeoutError:
+                reason = both(
+                    f"quá {TASK_HOURS} giờ chưa xong", f"not finished after {TASK_HOURS} hours"
+                )
+                raise TaskFailedError(reason) from None
+            finally:
+                with suppress(ProcessLookupError):
+                    child.kill()
+                await finished
+        output = finished.result()[1].decode(errors="replace")
+        if child.returncode:
+            reason = _describe_exit(child.returncode, output)
+            raise TaskFailedError(reason, is_invalid=child.returncode == EXIT_INVALID)
+        if output:
+            log.warning("backup_task_output", task=arguments[0], output=output[:MAX_REASON_LENGTH])
+
+    def _check_reserve(self, folder: BackupFolder | None) -> None:
+        if folder is not None and (free := shutil.disk_usage(folder.path).free) < self.reserve:
+            raise TaskFailedError(
+                concat(
+                    f"{folder.path}: ",
+                    both(
+                        f"đĩa còn {free // MIB} MiB, dưới mức dự trữ",
+                        f"the disk has {free // MIB} MiB free, less than the reserve",
+                    ),
+                    f" (THIDUA_BACKUP_RESERVE: {self.reserve // MIB} MiB)",
+                )
+            )
+
+
+def _describe_exit(code: int, output: str) -> str:
+    if code < 0:
+        return both(
+            f"bị dừng bởi tín hiệu {-code}, có thể do thiếu bộ nhớ",
+            f"killed by signal {-code}, possibly for lack of memory",
+        )
+    return output or concat(both("mã thoát", "exit code"), f" {code}")

@@ -1,0 +1,48 @@
+"""What losing the machine would cost: the entries of which no copy is known elsewhere."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from datetime import datetime
+
+    from services.tools.backup.history import LogEnd
+    from services.tools.caretaker.backup_state import Copies, Schedule
+    from services.tools.caretaker.live_log import LiveContents
+
+
+class _Copy(NamedTuple):
+    made: datetime
+    end: LogEnd | None
+
+
+def last_copied_position(
+    live: LiveContents, schedule: Schedule, copies: Copies, *, is_folder_elsewhere: bool
+) -> int | None:
+    """
+    Return the position up to which the log exists on other hardware too.
+
+    Return ``None`` if release 0.11.0 or an earlier one recorded the newest copy, and so not what it contains.
+    """
+    if live.has_commit_point:
+        return live.history.position
+    known = list(_list_copies(schedule, copies, is_folder_elsewhere=is_folder_elsewhere))
+    if known and max(known, key=lambda copy: copy.made).end is None:
+        return None
+    ends = (copy.end for copy in known if copy.end is not None)
+    return max((end.position for end in ends if live.history.continues(end)), default=0)
+
+
+def _list_copies(
+    schedule: Schedule, copies: Copies, *, is_folder_elsewhere: bool
+) -> Iterator[_Copy]:
+    if copies.backup is not None:
+        yield _Copy(copies.backup.made, copies.backup.end)
+    tasks = ["bucket", "extra-bucket"]
+    if is_folder_elsewhere:
+        tasks += ["backup", "extra-backup"]
+    for task, state in schedule.all_tasks.items():
+        if task in tasks and state.saved is not None:
+            yield _Copy(state.saved, None if state.contents is None else state.contents.end)

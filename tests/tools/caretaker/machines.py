@@ -1,0 +1,55 @@
+"""A machine with a backup scheduler, whose clock the test sets."""
+
+import json
+import os
+from datetime import datetime, timedelta
+
+from typer.testing import CliRunner
+
+from services.tools.caretaker.backup_commands import app
+from services.tools.caretaker.backup_scheduler import BackupScheduler
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_status import report_backups
+from services.tools.operations.key_digests import key_digests
+from thidua.clock import LOCAL
+
+
+class Machine:
+    def __init__(self, root, home="home"):
+        self.root, self.home, self.folder = root, root / home, root / "backups"
+        self.now = datetime(2020, 11, 25, 15, tzinfo=LOCAL)
+        (self.home / "keys").mkdir(parents=True)
+        (self.home / "keys" / "units.pem").write_text("first key")
+        self.initialise_log("first")
+        self.start()
+
+    def initialise_log(self, root_key):
+        record = {"origin": "thidua.test/p0", "root_spki": root_key, "archive_vkey": "key"}
+        (self.home / "founded.json").write_text(json.dumps(record))
+
+    def start(self, **settings):
+        defaults = {"backup_dir": self.folder, "backup_reserve": 1, "home": self.home}
+        parsed = BackupScheduleSettings(**defaults | settings, key_digests=key_digests(self.home))
+        environment = {"ROOT": str(self.root), "PATH": os.environ["PATH"]}
+        self.scheduler = BackupScheduler(parsed, environment, lambda: self.now)
+
+    async def tasks_after(self, **time):
+        """Advance the clock and return the tasks that then run."""
+        self.now += timedelta(**time)
+        (self.root / "runs").write_text("")
+        await self.scheduler.run_due_tasks()
+        return (self.root / "runs").read_text().split()
+
+    def fail(self, task, code=1):
+        (self.root / f"fail-{task}").write_text(str(code))
+
+    def repair(self, task):
+        (self.root / f"fail-{task}").unlink()
+
+    @property
+    def report(self):
+        return report_backups(self.scheduler, self.now)
+
+    def command(self, *arguments):
+        environment = {"THIDUA_BACKUP_DIR": str(self.folder), "THIDUA_HOME": str(self.home)}
+        return CliRunner().invoke(app, list(map(str, arguments)), env=environment)

@@ -1,0 +1,90 @@
+"""What the status and the metrics say that losing the machine would cost."""
+
+import json
+
+import pytest
+from prometheus_client import CollectorRegistry
+
+from services.tools.caretaker.backup_metrics import BackupMetrics
+from tests.tools.caretaker.simulated_machine import SimulatedMachine
+from tests.tools.caretaker.status_lines import health_report, status_line
+
+
+@pytest.fixture
+def machine(tmp_path):
+    return SimulatedMachine(tmp_path)
+
+
+async def entries(machine):
+    return (await machine.uncopied()).entries
+
+
+async def test_a_backup_on_this_machine_saves_no_entry(machine):
+    await machine.tasks_after(hours=1)
+    assert await status_line(machine, "only here") == "1 entry, since 15:00 25/11/2020"
+    await machine.back_up_a_change()
+    assert await status_line(machine, "only here") == "2 entries, since 15:00 25/11/2020"
+
+
+async def test_entries_count_until_the_bucket_has_them(machine, bucket_url):
+    machine.start(backup_bucket_url=bucket_url)
+    await machine.tasks_after(hours=1)
+    assert await status_line(machine, "only here") == "no entries"
+    machine.failing = {"extra-bucket"}
+    arrival = machine.now
+    await machine.back_up_a_change()
+    await machine.back_up_a_change()
+    report = (await health_report(machine)).to_json_dict()
+    assert report["uncopied"] == {"entries": 2, "since": "2020-11-25T09:00:02.000Z"}
+    metrics = BackupMetrics(machine.scheduler)
+    registry = CollectorRegistry()
+    registry.register(metrics)
+    await metrics.read_log()
+    assert registry.get_sample_value("thidua_uncopied_entries") == 2
+    since = registry.get_sample_value("thidua_uncopied_since_timestamp_seconds")
+    assert since == arrival.timestamp()
+    machine.failing = set()
+    await machine.tasks_after(minutes=5)
+    assert await entries(machine) == 0
+
+
+async def test_a_confirmed_copy_saves_the_entries_that_it_has(machine):
+    machine.record(4)
+    machine.write_backup(machine.root / "usb")
+    machine.record(3)
+    assert machine.command("confirm-copy", machine.root / "usb", "--place", "Ổ USB").exit_code == 0
+    assert await entries(machine) == 3
+
+
+async def test_a_copy_of_entries_that_the_log_has_lost_saves_none_of_their_successors(
+    machine, bucket_url
+):
+    machine.start(backup_bucket_url=bucket_url)
+    await machine.tasks_after()
+    await machine.back_up_a_change()
+    machine.return_to(1)
+    machine.record()
+    assert await entries(machine) == 1
+
+
+async def test_a_commit_point_has_every_entry(machine):
+    machine.has_commit_point = True
+    assert await entries(machine) == 0
+
+
+async def test_the_cost_is_unknown_while_the_newest_copy_is_one_of_an_earlier_release(
+    machine, bucket_url
+):
+    machine.start(backup_bucket_url=bucket_url)
+    await machine.tasks_after()
+    path = machine.folder / "schedule.json"
+    stored = json.loads(path.read_text())
+    del stored["extra_tasks"]
+    for state in stored["tasks"].values():
+        del state["contents"]
+    path.write_text(json.dumps(stored))
+    machine.start(backup_bucket_url=bucket_url)
+    assert await status_line(machine, "only here") == "?"
+    await machine.tasks_after()
+    await machine.tasks_after(minutes=1)
+    assert await entries(machine) == 0
