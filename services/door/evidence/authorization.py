@@ -9,7 +9,7 @@ from services.door.statements import verify_signed_request
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, name_fault
 from thidua.clock import WallClock, from_ms, local_day
 from thidua.contracts.units import EvidenceDeleted
-from thidua.deciding.registry import Frame, cycle_date_range
+from thidua.deciding._file_access import is_member_for_files
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
@@ -129,14 +129,11 @@ class EvidenceAuthorizer:
         return uncited
 
     def _is_member(self, unit: str, subject: str) -> bool:
-        """Return whether a unit belongs to a cycle's cluster, either today or at the end of the cycle's year."""
-        authority, cluster, _ = subject.split("/")
-        registry = self._door.registries.registry(authority)
+        registry = self._door.registries.registry(subject.partition("/")[0])
         now_ms = self._door.recent.clock_ms if self._door.sandbox else self._clock.now_ms()
         if registry is None:
             return False
-        days = (local_day(from_ms(now_ms)), cycle_date_range(registry, Frame(subject))[1])
-        return any(unit in registry.members(cluster, day) for day in days)
+        return is_member_for_files(registry, subject, unit, local_day(from_ms(now_ms)))
 
 
 def _owner_source_uri(use: FileUsageRecord) -> str:

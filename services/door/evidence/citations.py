@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts._citations import cited_files_by_owner
+from thidua.deciding._file_access import citation_reaches
 from thidua.deciding.log_index import recorded_event
 from thidua.signing import payload_of
 
@@ -32,8 +33,5 @@ class FileCitationIndex:
 
     def is_cited(self, use: FileUsageRecord) -> bool:
         """Return whether an event refers to the uploaded file, in any year of the same cluster or in its authority's registry."""
-        authority, cluster, _ = use.subject.split("/")
-        return any(
-            subject == authority or subject.startswith(f"{authority}/{cluster}/")
-            for subject in self._subjects.get((use.unit, use.sha256), ())
-        )
+        subjects = self._subjects.get((use.unit, use.sha256), ())
+        return any(citation_reaches(subject, use.subject) for subject in subjects)
