@@ -55,6 +55,7 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/{AUTHORITY}/phien-ban",
     f"{ROOT}/{AUTHORITY}/khoa-bi-lo",
     f"{ROOT}/{AUTHORITY}/khoi-phuc",
+    f"{ROOT}/{unit_code(0, 3)}/tep-thieu",
     f"{ROOT}/{unit_code(0, 1)}/hoi-nghi/{_CYCLE}",
     f"{ROOT}/hoi-nghi/{_CYCLE}",
     f"{ROOT}/{unit_code(0, 3)}/den-viec/{_CYCLE}/report",

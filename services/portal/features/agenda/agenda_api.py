@@ -16,23 +16,35 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import NotFoundError
 from services.portal.features.agenda.calendar_file import MEDIA_TYPE, write_calendar
 from services.portal.features.agenda.unit_calendar import calendar_entries
+from services.portal.features.evidence.missing_files import missing_files
 from services.portal.features.home.cycle_view import (
     current_cycle_views,
     registries_and_cycles_of_unit,
 )
 from thidua.contracts._subject import parse_subject
+from thidua.contracts.units import EvidenceStoredV2
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.routing import Site
+    from services.portal.features.evidence.missing_files import MissingFile
     from services.reporting.snapshot import ReadSnapshot
 
 Language = Annotated[Literal["vi", "en"], Query(alias="lang")]
 
 
+class TaskFile(BaseModel):
+    """A file that a resent event cites, and that the log does not list as stored after a restore."""
+
+    sha256: str
+    name: str = Field(description="Its name in the event, or else what it is evidence of")
+    position: int = Field(description="The log position of the event that cites it")
+    refusal: str | None = Field(description="The refusal code that an upload would get now, if any")
+
+
 class UnitTask(BaseModel):
-    """An event that a unit must or may submit now."""
+    """An event that a unit must or may submit now, or a file that it may upload again."""
 
     id: str = Field(description="Stays the same until the task is done")
     event: str = Field(description="The short name of the event type, such as `report-submitted`")
@@ -44,6 +56,10 @@ class UnitTask(BaseModel):
     last_day: date | None = Field(description="The last day, unless the deadline is a time of day")
     until: datetime | None = Field(description="The moment at which the deadline expires")
     url: str = Field(description="The path of its form")
+    file: TaskFile | None = Field(
+        default=None,
+        description="The file to upload for `subject`, if `event` is `evidence-stored`",
+    )
 
 
 def agenda_api(site: Site) -> APIRouter:
@@ -68,6 +84,7 @@ def agenda_api(site: Site) -> APIRouter:
                 if not parse_subject(subject).is_cycle:
                     available += request.tasks(request.now, subject)
             data = [_describe_task(request, task) for task in sort_by_urgency(available)]
+            data += [_describe_upload(file) for file in missing_files(request, site.live)]
             ledger = request.ledger
             return Answer(position=ledger.position, sandbox=ledger.is_sandbox, data=data)
 
@@ -113,4 +130,25 @@ def _describe_task(request: DeskRequest, task: Task) -> UnitTask:
         last_day=task.last_day,
         until=task.until,
         url=f"{request.formatter.root}{ROOT}/{request.code}/{task.name}",
+    )
+
+
+def _describe_upload(file: MissingFile) -> UnitTask:
+    return UnitTask(
+        id=file.task_name,
+        event=EvidenceStoredV2.word(),
+        subject=file.place.cycle,
+        title=f"{file.title}. {file.advice}",
+        required=False,
+        due=False,
+        overdue=False,
+        last_day=None,
+        until=None,
+        url=file.url,
+        file=TaskFile(
+            sha256=file.sha256,
+            name=file.name,
+            position=file.citing.entry.position,
+            refusal=file.place.refusal_code,
+        ),
     )

@@ -11,6 +11,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.features.evidence.missing_file_page import missing_file_pages
 from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.scoring.score_queries import EvidenceFile, list_evidence_files
 from services.reporting.snapshot import ReadSnapshot
@@ -35,4 +36,4 @@ def _api(site: Site) -> APIRouter:
     return routes
 
 
-FEATURE: Final = Feature(Path(__file__).parent, api=[_api])
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], desk=[missing_file_pages])

@@ -14,6 +14,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
+from services.portal.features.evidence.missing_files import missing_files
 from services.portal.features.home.cluster_overview import (
     OverviewCache,
     StateFilter,
@@ -236,6 +237,7 @@ class _HomePages(DeskPages):
             signer=request.source,
             now=request.now,
             secret_tasks=desk_secret_tasks(request),
+            missing_files=missing_files(request, self.live),
             replacement_notices=partial(replacement_notices, request, self.live),
             ProgressCells=ProgressCells,
             **context,

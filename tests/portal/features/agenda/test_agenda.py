@@ -45,6 +45,7 @@ async def test_tasks_are_those_of_the_home_screen_with_the_most_urgent_first(mar
         "overdue": False,
         "last_day": "2020-03-24",
         "until": "2020-03-24T17:00:00Z",
+        "file": None,
     }
     home = (await march.get("/ban-lam-viec/CBG")).text
     assert [task["url"] for task in tasks if task["url"] not in home] == []
