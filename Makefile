@@ -28,7 +28,7 @@ LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/aud
   tests/system/test_judge_activation.py tests/system/test_examples.py tests/door/test_mutations.py tests/door/test_openapi.py tests/door/test_accepted_events_verify.py tests/portal/features/corrections/test_remedies.py \
   tests/portal/features/workspace/correcting tests/shared/voting/test_belenios_tool.py tests/tools/serve/test_serve.py tests/tools/serve/test_alarm.py \
   tests/tools/serve/test_door_key.py tests/tools/serve/test_procedures.py tests/tools/serve/test_damage.py tests/tools/serve/test_root_key.py \
-  tests/tools/repair/test_torn_transactions.py
+  tests/tools/serve/test_lost_machine.py tests/tools/repair/test_torn_transactions.py
 
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }

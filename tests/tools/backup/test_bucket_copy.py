@@ -8,8 +8,14 @@ from hashlib import sha256
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.backup.bucket_copy import RECHECK_DAYS, BackupBucket, UploadDiffersError
+from services.tools.backup.bucket_copy import (
+    RECHECK_DAYS,
+    BackupBucket,
+    BackupNotInBucketError,
+    UploadDiffersError,
+)
 from services.tools.backup.manifest import InvalidBackupError, manifest_sha256
+from services.tools.backup.marker import record_extra_backup
 from services.tools.backup.retention import BackupName, Retention
 from services.tools.backup.rotation import select_expired
 from services.tools.caretaker.backup_commands import app
@@ -28,9 +34,11 @@ def backups(bucket):
 
 @pytest.fixture
 def upload(backups, tmp_path):
-    def upload(day, series, files, **options):
+    def upload(day, series, files, *, is_extra=False, **options):
         name = BackupName(START + timedelta(days=day), series)
-        write_small_backup(tmp_path / str(name), files, **options)
+        written = write_small_backup(tmp_path / str(name), files, **options)
+        if is_extra:
+            record_extra_backup(tmp_path / str(name), *written)
         backups.upload(tmp_path / str(name), name)
         return name
 
@@ -83,6 +91,25 @@ def test_a_damaged_or_missing_object_fails_the_download_and_later_uploads_repair
         upload(day, A, files)
     backups.fetch(name, tmp_path / "copy")
     assert (tmp_path / "copy" / "a").read_bytes() == b"first"
+
+
+def test_an_extra_backup_does_not_read_the_buckets_older_files(bucket, upload):
+    upload(0, A, {"a": b"first"})
+    overwrite(bucket, object_of(b"first"), b"f1rst")
+    for day in range(1, RECHECK_DAYS + 1):
+        upload(day, A, {"a": b"first", "b": b"new"}, is_extra=True)
+    assert [bucket.read(object_of(content)) for content in (b"first", b"new")] == [b"f1rst", b"new"]
+
+
+def test_a_backup_that_is_rotated_away_during_its_download_is_not_called_damaged(
+    backups, upload, tmp_path, monkeypatch
+):
+    name = upload(0, A, {"a": b"1"}, is_extra=True)
+    manifest = backups.read_manifest(name)
+    backups.delete(A, [name])
+    monkeypatch.setattr(backups, "read_manifest", lambda _: manifest)
+    with pytest.raises(BackupNotInBucketError):
+        backups.fetch(name, tmp_path / "copy")
 
 
 def test_an_object_left_by_an_interrupted_upload_is_not_trusted(bucket, upload):

@@ -1,29 +1,38 @@
 """Scheduled backups of a running system, with the real tasks."""
 
+import errno
 import json
+import os
 import shutil
 import sys
+from dataclasses import replace
 from datetime import UTC, datetime
+from types import SimpleNamespace
 
 import pytest
 import redis
 from typer.testing import CliRunner
 
+from services.tools.backup.atomic_folder import DiskSpaceError
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.evidence_copy import EvidenceBackupCopier
 from services.tools.backup.manifest import InvalidBackupError, manifest_sha256, read_manifest
+from services.tools.backup.marker import record_verification
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker import task_process
+from services.tools.caretaker import backup_tasks, task_process
 from services.tools.caretaker.backup_commands import app
+from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_status import report_backups
-from services.tools.caretaker.backup_tasks import back_up_log
+from services.tools.caretaker.backup_tasks import back_up_change, back_up_log
 from services.tools.operations.backup_marker import FILE, read_marker
+from services.tools.operations.log_commands import VERIFICATION_ERRORS
 from services.tools.operations.provision import render_redis_acl
 from tests.support.clock import real_now
 from tests.tools.backup.houses import restored
 from thidua.log import Names
+from thidua.signing import Algorithm, SigningKey
 from thidua.testing.servers import own_redis
 
 pytestmark = pytest.mark.system
@@ -167,3 +176,81 @@ def test_files_that_have_not_reached_the_evidence_bucket_are_backed_up(
     back_up_log(BackupScheduleSettings.from_environment(), name, None)
     assert list((folder / str(name)).glob("evidence/files/*/*"))
     assert read_manifest(folder / str(name)).evidence is None
+
+
+def names(count):
+    return [
+        BackupName(datetime(2026, 11, 25, hour, tzinfo=UTC), "0000000a") for hour in range(count)
+    ]
+
+
+def test_an_extra_backup_leaves_the_marker_and_trimming_to_the_regular_ones(played, store, folder):
+    settings = BackupScheduleSettings.from_environment()
+    regular, extra = names(2)
+    back_up_log(settings, regular, None)
+    store.delete(Names().backup)
+    back_up_change(settings, extra, str(regular))
+    assert verify_backup(folder / str(extra), played.house.policy).equal
+    assert read_marker(folder / FILE).folder == str(regular)
+    assert store.get(Names().backup) is None
+
+
+def test_an_extra_backup_verifies_the_log_that_it_shares(folder, monkeypatch):
+    settings = BackupScheduleSettings.from_environment()
+    regular, extra = names(2)
+    back_up_log(settings, regular, None)
+    # The log is sound, so only another root key can make its verification fail.
+    policy = backup_tasks.load_trust_policy
+    stranger = SigningKey.generate(Algorithm.ES256).verifying_key.spki
+    monkeypatch.setattr(
+        backup_tasks,
+        "load_trust_policy",
+        lambda *given: replace(policy(*given), root_spki=stranger),
+    )
+    with pytest.raises(VERIFICATION_ERRORS):
+        back_up_change(settings, extra, str(regular))
+    assert BackupFolder(folder).names() == [regular]
+    assert (folder / "unverified").is_dir()
+
+
+@pytest.mark.parametrize("finder", ["nightly backup", "check"])
+def test_shared_evidence_is_read_again_only_at_night_or_after_a_failed_check(folder, finder):
+    def evidence(name):
+        [path] = (folder / str(name)).glob("evidence/files/*/*")
+        return path
+
+    settings = BackupScheduleSettings.from_environment()
+    regular, extra, last = names(3)
+    back_up_log(settings, regular, None)
+    intact = evidence(regular).read_bytes()
+    evidence(regular).write_bytes(bytes(len(intact)))
+    back_up_change(settings, extra, str(regular))
+    assert evidence(extra).samefile(evidence(regular))
+    if finder == "check":
+        record_verification(folder / str(extra), "fails", last.made)
+        back_up_change(settings, last, str(regular))
+    else:
+        back_up_log(settings, last, str(extra))
+    assert evidence(last).read_bytes() == intact
+
+
+def test_without_hard_links_an_extra_backup_leaves_room_for_the_nightly_one(
+    played, folder, monkeypatch
+):
+    def refuse(*_):
+        raise OSError(errno.EPERM, "Operation not permitted")
+
+    def free_space(size):
+        monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=size))
+
+    monkeypatch.setattr(os, "link", refuse)
+    settings = BackupScheduleSettings.from_environment()
+    regular, extra = names(2)
+    back_up_log(settings, regular, None)
+    size = read_manifest(folder / str(regular)).total_bytes
+    free_space(size + 1000)
+    with pytest.raises(DiskSpaceError):
+        back_up_change(settings, extra, str(regular))
+    free_space(3 * size)
+    back_up_change(settings, extra, str(regular))
+    assert not verify_backup(folder / str(extra), played.house.policy).missing_evidence

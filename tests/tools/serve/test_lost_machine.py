@@ -1,0 +1,178 @@
+"""What an accident costs under ``thidua serve``, whose caretaker backs up after every change."""
+
+import hashlib
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from contextlib import closing, contextmanager
+from types import SimpleNamespace
+
+import httpx
+import psutil
+import pytest
+
+from services.tools.backup.bucket_copy import BackupBucket
+from services.tools.caretaker.backup_folder import BackupFolder
+from services.tools.serve.data_folder import DataFolder
+from services.tools.serve.settings import service_environment
+from tests.bench.baseline import Baseline, start_interpreter
+from tests.bench.serving import prepare_data_folder
+from tests.bench.starting import THIDUA
+from tests.door.evidence.files import pdf
+from tests.support.paths import THREE
+from tests.tools.backup.houses import CYCLE
+from tests.tools.serve.recovery import record, record_new_unit, root_publisher
+from tests.tools.serve.running import Served, entry, kill, succeeded, thidua
+from thidua.client.door_client import Publisher
+from thidua.client.uploads import EvidenceClient
+from thidua.service._bucket import BucketAddress
+from thidua.service.embedded_redis import free_port
+from thidua.signing import SigningKey
+from thidua.testing.waiting import PATIENCE, wait_until
+
+pytestmark = pytest.mark.system
+
+THIS_RELEASE = SimpleNamespace(spawn=start_interpreter)
+QUICK_CARETAKER = """
+from services.__main__ import app
+from services.tools.caretaker import app as caretaker
+
+caretaker.BACKUP_DELAY_SECONDS = 0
+caretaker.BACKUP_POLL_SECONDS = 0.1
+app()
+"""
+"""The real caretaker, without its two minutes' wait for the services."""
+
+
+def prepare_year(release, served):
+    """Give *served* the data folder of a year whose reports are due, as *release* has founded and played it."""
+    lines = THREE.read_text(encoding="utf-8").splitlines()
+    last = next(number for number, line in enumerate(lines) if "pledge-signed" in line)
+    scenario = served.folder / "year.jsonl"
+    scenario.write_text("\n".join(lines[: last + 1]), encoding="utf-8")
+    prepare_data_folder(release, served.data, scenario)
+    # The test runs a caretaker of its own.
+    (served.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\nTHIDUA_BACKUP_RESERVE=0\n")
+
+
+@contextmanager
+def running_caretaker(served):
+    """Run a caretaker that backs up at once, and yield its process and its address."""
+    port = free_port()
+    environment = os.environ | service_environment(DataFolder(served.data))
+    environment |= {"THIDUA_BACKUP_HOURS": "24", "THIDUA_BACKUP_EXTRA_MINUTES": "0.01"}
+    command = [sys.executable, "-c", QUICK_CARETAKER, "run", "caretaker", "--port", str(port)]
+    with subprocess.Popen(command, env=environment, start_new_session=True) as process:
+        try:
+            yield psutil.Process(process.pid), f"http://127.0.0.1:{port}"
+        finally:
+            os.killpg(process.pid, signal.SIGKILL)
+
+
+def submit_report_with_file(served, content):
+    """Upload a file as the unit SOA, cite it in a report, and return the report's position."""
+    origin = root_publisher(served).origin
+    pem = (served.data / "secrets" / "founding" / "keys" / "SOA.pem").read_bytes()
+    unit = Publisher(origin, "/units/SOA", "SOA/1", SigningKey.from_pem(pem))
+    path = served.folder / "bao-cao.pdf"
+    path.write_bytes(content)
+    EvidenceClient(served.url, origin, unit.kid, unit.key).put(path, unit="SOA", subject=CYCLE)
+    cited = {"sha256": hashlib.sha256(content).hexdigest(), "bytes": len(content)}
+    data = {"unit": "SOA", "kind": "half-year", "evidence": [cited | {"name": path.name}]}
+    return record(served.url, unit, "report-submitted.v1", data, CYCLE)
+
+
+def newest_position(place):
+    names = place.names()
+    return names and place.read_manifest(names[-1]).log.position
+
+
+def uncopied_entries(served, caretaker_url):
+    status = served.admin("status", "--json", "--at", f"caretaker={caretaker_url}")
+    return json.loads(status.stdout)["uncopied"]["entries"]
+
+
+def run(release, *arguments, **environment):
+    command = [*THIDUA, *map(str, arguments)]
+    process = release.spawn("admin", command, stdout=subprocess.PIPE, env=os.environ | environment)
+    output, _ = process.communicate(timeout=PATIENCE)
+    assert process.returncode == 0, output.decode()
+
+
+@pytest.mark.parametrize("version", ["now", pytest.param("0.11.0", marks=pytest.mark.long)])
+def test_a_report_and_its_file_are_restored_from_the_bucket_and_the_keys_alone(
+    tmp_path, bucket_url, version
+):
+    release = THIS_RELEASE if version == "now" else Baseline(tmp_path / "release", version)
+    content = pdf(100_000)
+    keys = tmp_path / "keys"
+    bucket = BackupBucket(BucketAddress.parse(bucket_url, "URL"))
+    with Served(tmp_path) as served, closing(bucket):
+        prepare_year(release, served)
+        (served.data / "secrets" / "backup_bucket_url").write_text(bucket_url)
+        served.start("--access", "public")
+        succeeded(served.admin("backups", "copy-keys", keys))
+        with running_caretaker(served):
+            wait_until(bucket.names, "the first backup")
+        position = submit_report_with_file(served, content)
+        report = entry(served.url, position)
+        with running_caretaker(served) as (_, url):
+            wait_until(lambda: newest_position(bucket) == position, "the extra backup")
+            wait_until(lambda: uncopied_entries(served, url) == 0, "the status")
+        assert bucket.extra_names() == bucket.names()[-1:]
+    shutil.rmtree(served.data)
+
+    backup = tmp_path / "fetched"
+    url_file = str(keys / "backup_bucket_url")
+    run(release, "backups", "fetch", "latest", backup, THIDUA_BACKUP_BUCKET_URL_FILE=url_file)
+    with Served(tmp_path, "new") as restored:
+        shutil.copytree(keys, restored.data / "secrets")
+        run(release, "admin", "--data", restored.data, "restore", backup, "--reason", "Cháy máy")
+        restored.start()
+        assert entry(restored.url, position) == report
+        address = f"{restored.url}/v1/evidence/{hashlib.sha256(content).hexdigest()}"
+        assert httpx.get(address, timeout=PATIENCE).content == content
+
+
+def freeze_task(caretaker, folder):
+    """Stop the caretaker's task while its backup is unfinished, and return the task's process."""
+    wait_until(lambda: any(folder.glob(".work/*/archive")), "an unfinished backup")
+    [task] = caretaker.children()
+    task.suspend()
+    return task
+
+
+@pytest.mark.parametrize("task_survives", [False, True])
+def test_a_caretaker_that_is_killed_during_an_extra_backup_leaves_only_whole_ones(
+    tmp_path, task_survives
+):
+    with Served(tmp_path) as served:
+        prepare_year(THIS_RELEASE, served)
+        served.start("--access", "public")
+        backups = BackupFolder(served.data / "backups")
+        with running_caretaker(served) as (caretaker, url):
+            wait_until((backups.path / "last-backup.json").exists, "the first backup")
+            wait_until(lambda: not (backups.path / ".work").exists(), "its end")
+            [nightly] = backups.names()
+            submit_report_with_file(served, pdf(100_000))
+            task = freeze_task(caretaker, backups.path)
+            # Recording does not wait for the backup.
+            position = record_new_unit(served.url, root_publisher(served))
+            assert uncopied_entries(served, url) == position
+            kill([caretaker])
+            if not task_survives:
+                kill([task])
+            with running_caretaker(served):
+                if task_survives:
+                    task.resume()
+                wait_until(lambda: newest_position(backups) == position, "the next extra backup")
+        assert backups.names() == [nightly, *backups.extra_names()]
+        for name in backups.names():
+            checked = thidua(
+                *("backup", backups.path / str(name), "--check"),
+                THIDUA_HOME=str(served.data / "secrets" / "founding"),
+            )
+            succeeded(checked)
