@@ -26,6 +26,7 @@ from tests.support.paths import THREE
 from tests.tools.backup.houses import CYCLE
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import Served, entry, kill, succeeded, thidua
+from thidua.client._access import ACCESS_HEADER
 from thidua.client.door_client import Publisher
 from thidua.client.uploads import EvidenceClient
 from thidua.service._bucket import BucketAddress
@@ -72,14 +73,18 @@ def running_caretaker(served):
             os.killpg(process.pid, signal.SIGKILL)
 
 
+def unit_of(served):
+    pem = (served.data / "secrets" / "founding" / "keys" / "SOA.pem").read_bytes()
+    return Publisher(root_publisher(served).origin, "/units/SOA", "SOA/1", SigningKey.from_pem(pem))
+
+
 def submit_report_with_file(served, content):
     """Upload a file as the unit SOA, cite it in a report, and return the report's position."""
-    origin = root_publisher(served).origin
-    pem = (served.data / "secrets" / "founding" / "keys" / "SOA.pem").read_bytes()
-    unit = Publisher(origin, "/units/SOA", "SOA/1", SigningKey.from_pem(pem))
+    unit = unit_of(served)
     path = served.folder / "bao-cao.pdf"
     path.write_bytes(content)
-    EvidenceClient(served.url, origin, unit.kid, unit.key).put(path, unit="SOA", subject=CYCLE)
+    uploads = EvidenceClient(served.url, unit.origin, unit.kid, unit.key)
+    uploads.put(path, unit="SOA", subject=CYCLE)
     cited = {"sha256": hashlib.sha256(content).hexdigest(), "bytes": len(content)}
     data = {"unit": "SOA", "kind": "half-year", "evidence": [cited | {"name": path.name}]}
     return record(served.url, unit, "report-submitted.v1", data, CYCLE)
@@ -134,7 +139,8 @@ def test_a_report_and_its_file_are_restored_from_the_bucket_and_the_keys_alone(
         restored.start()
         assert entry(restored.url, position) == report
         address = f"{restored.url}/v1/evidence/{hashlib.sha256(content).hexdigest()}"
-        assert httpx.get(address, timeout=PATIENCE).content == content
+        headers = {ACCESS_HEADER: unit_of(restored).session()}
+        assert httpx.get(address, headers=headers, timeout=PATIENCE).content == content
 
 
 def freeze_task(caretaker, folder):
