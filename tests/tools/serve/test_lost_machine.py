@@ -10,7 +10,6 @@ import sys
 from contextlib import closing, contextmanager
 from types import SimpleNamespace
 
-import httpx
 import psutil
 import pytest
 
@@ -26,7 +25,6 @@ from tests.support.paths import THREE
 from tests.tools.backup.houses import CYCLE
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import Served, entry, kill, succeeded, thidua
-from thidua.client._access import ACCESS_HEADER
 from thidua.client.door_client import Publisher
 from thidua.client.uploads import EvidenceClient
 from thidua.service._bucket import BucketAddress
@@ -78,13 +76,17 @@ def unit_of(served):
     return Publisher(root_publisher(served).origin, "/units/SOA", "SOA/1", SigningKey.from_pem(pem))
 
 
+def files_of(served):
+    unit = unit_of(served)
+    return EvidenceClient(served.url, unit.origin, unit.kid, unit.key)
+
+
 def submit_report_with_file(served, content):
     """Upload a file as the unit SOA, cite it in a report, and return the report's position."""
     unit = unit_of(served)
     path = served.folder / "bao-cao.pdf"
     path.write_bytes(content)
-    uploads = EvidenceClient(served.url, unit.origin, unit.kid, unit.key)
-    uploads.put(path, unit="SOA", subject=CYCLE)
+    files_of(served).put(path, unit="SOA", subject=CYCLE)
     cited = {"sha256": hashlib.sha256(content).hexdigest(), "bytes": len(content)}
     data = {"unit": "SOA", "kind": "half-year", "evidence": [cited | {"name": path.name}]}
     return record(served.url, unit, "report-submitted.v1", data, CYCLE)
@@ -138,9 +140,9 @@ def test_a_report_and_its_file_are_restored_from_the_bucket_and_the_keys_alone(
         run(release, "admin", "--data", restored.data, "restore", backup, "--reason", "Cháy máy")
         restored.start()
         assert entry(restored.url, position) == report
-        address = f"{restored.url}/v1/evidence/{hashlib.sha256(content).hexdigest()}"
-        headers = {ACCESS_HEADER: unit_of(restored).session()}
-        assert httpx.get(address, headers=headers, timeout=PATIENCE).content == content
+        download = tmp_path / "download.pdf"
+        files_of(restored).fetch(hashlib.sha256(content).hexdigest(), download)
+        assert download.read_bytes() == content
 
 
 def freeze_task(caretaker, folder):
