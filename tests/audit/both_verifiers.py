@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from tests.audit.copies import Copy
+from thidua.audit._caveats import REPAIR_KINDS
 from thidua.tlog.policy import write_policy
 
 if TYPE_CHECKING:
@@ -17,7 +18,7 @@ if TYPE_CHECKING:
     from tests.audit.dishonest import Operator
 
 EXIT_CODES = {"holds": 0, "nothing": 0, "not-checked": 9, "fails": 4}
-NEEDING_RULES = {"arrival-conflict", "event-wrongly-refused"}
+NEEDING_RULES = {"arrival-conflict", "event-wrongly-refused", "repair-replayed"}
 """What the JavaScript verifier reports as inconclusive, and ``thidua verify`` settles."""
 
 
@@ -100,3 +101,26 @@ def both_verifiers(
             return {"alone": verify(operator, []), **reports}
 
         yield seal_and_verify
+
+
+class RepairAudit(NamedTuple):
+    """The exit code of ``thidua verify``, and the kind and the English text of its first finding on a repair."""
+
+    code: int
+    kind: str
+    text: str
+
+
+@contextmanager
+def auditing_repairs(folder: Path) -> Iterator[Callable[[Operator], RepairAudit]]:
+    """Yield a function that audits a log whose receipts show a restore's loss. Without judges, that is never decided."""
+    with both_verifiers(folder, alone=False) as verify:
+
+        def audit(operator: Operator) -> RepairAudit:
+            python, javascript = verify(operator)["with receipts"]
+            assert javascript.exit_code == 9, javascript
+            found = (one for one in python.document["caveats"] if one["kind"] in REPAIR_KINDS)
+            first = next(found)
+            return RepairAudit(python.exit_code, first["kind"], first["en"])
+
+        yield audit

@@ -23,15 +23,23 @@ def publish(operator, office, kind, data, time, **attributes):
     return jws
 
 
-def play(operator, start, end, change=lambda _event: None):
-    """Continue with the honest year's events between two times, which *change* may edit. Nobody keeps their receipts."""
+def play(
+    operator, start, end, change=lambda _event: None, *, keeps_receipts=False, not_before=None
+):
+    """Continue with the honest year's events between two times, which *change* may edit, and return them."""
+    signed = []
     for sent in operator.year.sent:
         if at(start) <= sent.arrival < at(end):
             event = payload(sent.jws)
             change(event)
             office = operator.publisher(event["source"].rpartition("/")[2])
-            jws = office.sign(event["type"], event["subject"], event["data"], time=sent.arrival)
-            operator.send(jws, arrival=sent.arrival)
+            time = max(sent.arrival, not_before or sent.arrival)
+            signed.append(office.sign(event["type"], event["subject"], event["data"], time=time))
+            if keeps_receipts:
+                operator.record(signed[-1], time)
+            else:
+                operator.send(signed[-1], arrival=time)
+    return signed
 
 
 def lose_since(operator, jws):

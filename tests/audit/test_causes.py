@@ -13,9 +13,10 @@ from services.reporting.temporary_rebuilds import fingerprints_at_position, temp
 from tests.audit import known_entries
 from tests.audit.administration import Office, new_key, unknown_judge_version, unknown_type
 from tests.audit.attacks import IN_TIME, LATE, before_registration, before_vote, declare_restore
-from tests.audit.both_verifiers import both_verifiers
+from tests.audit.both_verifiers import Reports, both_verifiers
 from tests.audit.copies import Copy
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
+from tests.audit.resending import play
 from thidua._language import Language, in_language
 from thidua.audit.authentic import Authenticity
 from thidua.audit.checks import Verdict
@@ -38,7 +39,7 @@ def verdict(tmp_path):
 
         def find(operator):
             python, javascript = verify_with_both(operator)["with receipts"]
-            assert python.exit_code == javascript.exit_code, (python, javascript)
+            assert not Reports(python, javascript).disagreements(), (python, javascript)
             first = in_language(operator.audit(tmp_path, operator.kept)._summary, Language.EN)
             return python.exit_code, first, (javascript.document["summary"] or {}).get("en")
 
@@ -84,8 +85,9 @@ def test_the_end_of_a_key_explains_a_loss_only_before_its_service_moved_on(
 @pytest.mark.parametrize(
     ("resent", "kept", "code"),
     [
-        ("10-30 23:00", 1, 0),
-        ("11-06 09:00", 1, 9),
+        ("10-30 23:00", "backup", 0),
+        ("11-06 09:00", "backup", 9),
+        ("10-30 23:00", 1, 9),
         ("10-30 23:00", None, 4),
         ("11-06 09:00", None, 4),
         ("11-06 09:00", 10**9, 4),
@@ -98,7 +100,9 @@ def test_a_delay_passes_only_if_a_restore_could_cause_it_and_it_costs_no_day(
     operator = Operator(year, report.size)
     operator.acknowledge(report.jws, report.arrival)
     operator.record(report.jws, at(resent))
-    data = {"position": kept or len(operator.raw), "reason": "Đĩa hỏng"}
+    play(operator, "10-31 00:00", "11-14 00:00", keeps_receipts=True, not_before=at(resent))
+    position = {"backup": report.size, None: len(operator.raw)}.get(kept, kept)
+    data = {"position": position, "reason": "Đĩa hỏng"}
     operator.administer("log-restored.v1", data, at("12-20 09:00"))
 
     assert verdict(operator)[0] == code

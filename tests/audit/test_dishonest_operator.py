@@ -217,6 +217,7 @@ def test_an_event_resent_after_a_declared_restore_is_only_a_warning(year, tmp_pa
     assert {caveat.kind for caveat in caveats(report)} == {
         "restore",
         "event-resent",
+        "repair-replayed",
         "other-history",
     }
 
@@ -282,8 +283,8 @@ def outcomes_of_both_verifiers(operator, folder):
 @pytest.mark.parametrize(
     ("restored", "logged", "expected"),
     [
-        ("03-24 12:00", "03-24 13:00", ("warning", 0)),
-        ("03-24 12:00", "03-24 10:00", ("warning", 0)),
+        ("03-24 12:00", "03-24 13:00", ("warning", 9)),
+        ("03-24 12:00", "03-24 10:00", ("warning", 9)),
         ("12-31 12:00", "03-24 13:00", ("fails", 4)),
         ("03-24 09:30", "03-24 13:00", ("fails", 4)),
     ],
@@ -306,13 +307,9 @@ def test_a_restore_with_pending_events_explains_only_losses_before_its_signed_ti
     assert outcomes_of_both_verifiers(operator, tmp_path) == expected
 
 
-@pytest.mark.parametrize(
-    ("was_refused", "expected"), [(True, ("warning", 0)), (False, ("not checked", 9))]
-)
+@pytest.mark.parametrize("was_refused", [True, False])
 @pytest.mark.foreign
-def test_a_resent_event_may_be_refused_only_as_its_first_receipt_shows(
-    year, tmp_path, was_refused, expected
-):
+def test_a_resent_event_may_be_refused_as_it_would_have_been(year, tmp_path, was_refused):
     operator, _ = before_registration(year)
     backup, received = list(operator.raw), at("03-24 10:00")
     too_early = operator.sign_again(year.last("vote-cast", "SLA"), received)
@@ -324,7 +321,7 @@ def test_a_resent_event_may_be_refused_only_as_its_first_receipt_shows(
     operator.record(too_early, IN_TIME)
 
     assert not operator.entry(too_early).is_recorded
-    assert outcomes_of_both_verifiers(operator, tmp_path) == expected
+    assert outcomes_of_both_verifiers(operator, tmp_path) == ("warning", 9)
 
 
 def test_arrival_times_are_not_checked_without_the_rules(year, tmp_path):

@@ -6,7 +6,7 @@ import pytest
 
 from tests.audit.administration import Office
 from tests.audit.attacks import before_vote, declare_restore
-from tests.audit.both_verifiers import both_verifiers
+from tests.audit.both_verifiers import auditing_repairs
 from tests.audit.dishonest import HonestYear, at, payload
 from tests.audit.resending import (
     PRESENT,
@@ -29,10 +29,9 @@ def year(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def codes(tmp_path_factory):
-    """Return a function that gives the exit codes of the Python and the JavaScript verifier."""
-    with both_verifiers(tmp_path_factory.mktemp("archive"), alone=False) as verify:
-        yield lambda operator: [report.exit_code for report in verify(operator)["with receipts"]]
+def audit(tmp_path_factory):
+    with auditing_repairs(tmp_path_factory.mktemp("archive")) as audit:
+        yield audit
 
 
 def report(operator, time, office="LCA", summary="Báo cáo", **attributes):
@@ -46,7 +45,7 @@ def extend(operator, last_day, time):
 
 
 @pytest.mark.parametrize(("time", "code"), [("11-21 09:43", 0), ("11-21 10:00", 9)])
-def test_a_resent_opinion_must_still_count(year, codes, time, code):
+def test_a_resent_opinion_must_still_count(year, audit, time, code):
     operator, opinion = deciding_opinion(year)
     restore_to_before(operator, opinion, time)
     operator.record(opinion, at(time))
@@ -54,12 +53,12 @@ def test_a_resent_opinion_must_still_count(year, codes, time, code):
 
     assert operator.entry(opinion).is_recorded
     assert bool(recorded(operator, "chair-elected")) == (code == 0)
-    assert codes(operator) == [code, code]
+    assert audit(operator).code == code
 
 
 @pytest.mark.parametrize(("was_extended", "code"), [(False, 0), (True, 9)])
 def test_an_uncounted_opinion_passes_only_if_the_backup_had_the_closing(
-    year, codes, was_extended, code
+    year, audit, was_extended, code
 ):
     operator, opinion = deciding_opinion(year)
     # Only a ballot without a quorum can be extended, so the votes go too.
@@ -77,11 +76,11 @@ def test_an_uncounted_opinion_passes_only_if_the_backup_had_the_closing(
     restore_to_before(operator, first_lost, "11-21 10:10")
     operator.record(opinion, at("11-21 10:15"))
 
-    assert codes(operator) == [code, code]
+    assert audit(operator).code == code
 
 
 @pytest.mark.parametrize(("time", "code"), [("11-21 09:44", 0), ("11-21 10:00", 9)])
-def test_resent_attendance_must_precede_the_same_closings(year, codes, time, code):
+def test_resent_attendance_must_precede_the_same_closings(year, audit, time, code):
     operator, _ = deciding_opinion(year)
     data = {"conference": "tong-ket-2020", "present": [*PRESENT, "CBG"]}
     attendance = publish(operator, "LCH", "ballots.attendance-recorded.v1", data, "11-21 09:43")
@@ -89,7 +88,7 @@ def test_resent_attendance_must_precede_the_same_closings(year, codes, time, cod
     operator.record(attendance, at(time))
 
     assert operator.entry(attendance).is_recorded
-    assert codes(operator) == [code, code]
+    assert audit(operator).code == code
 
 
 @pytest.mark.parametrize(
@@ -98,11 +97,11 @@ def test_resent_attendance_must_precede_the_same_closings(year, codes, time, cod
         ("report-date", "10-28 09:00", "11-14 00:00", 9),
         ("report-date", "10-26 23:00", "11-14 00:00", 0),
         ("base", "10-28 09:00", "11-14 00:00", 0),
-        ("base", "10-28 09:00", "11-01 00:00", 9),
+        ("base", "10-28 09:00", "11-01 00:00", 0),
     ],
     ids=["decides", "same day", "an earlier step decides", "no ranking yet"],
 )
-def test_a_reports_new_date_must_not_decide_a_tie(year, codes, first_step, resent, end, code):
+def test_a_reports_new_date_must_not_decide_a_tie(year, audit, first_step, resent, end, code):
     def reorder(event):
         event["data"].get("ties", []).sort(key=lambda step: step["by"] != first_step)
 
@@ -116,13 +115,13 @@ def test_a_reports_new_date_must_not_decide_a_tie(year, codes, first_step, resen
 
     for ranking in recorded(operator, "ranking-consolidated"):
         assert first_step in [row.get("tie") for row in ranking["rows"]]
-    assert codes(operator) == [code, code]
+    assert audit(operator).code == code
 
 
 @pytest.mark.parametrize(
     ("first", "last", "code"), [("2020-11-01", "2020-11-15", 0), ("2020-11-15", "2020-11-01", 9)]
 )
-def test_lateness_follows_the_deadline_that_the_ranking_used(year, codes, first, last, code):
+def test_lateness_follows_the_deadline_that_the_ranking_used(year, audit, first, last, code):
     operator = before(year, "10-26 20:00")
     lost = report(operator, "10-26 20:00")
     restore_to_before(operator, lost, "10-26 21:00")
@@ -133,14 +132,13 @@ def test_lateness_follows_the_deadline_that_the_ranking_used(year, codes, first,
     play(operator, "11-13 06:00", "11-14 00:00")
 
     assert recorded(operator, "ranking-consolidated")
-    # The JavaScript verifier cannot tell which extension is in force.
-    assert codes(operator) == [code, 9]
+    assert audit(operator).code == code
 
 
 @pytest.mark.parametrize(
     "flaw", [None, "data", "correction", "before the restore", "no original", "added key", "late"]
 )
-def test_an_event_entered_again_must_match_its_kept_original(year, codes, flaw):
+def test_an_event_entered_again_must_match_its_kept_original(year, audit, flaw):
     operator = before(year, "10-26 20:00")
     lost = report(operator, "10-26 20:00")
     lose_since(operator, lost)
@@ -162,8 +160,10 @@ def test_an_event_entered_again_must_match_its_kept_original(year, codes, flaw):
     }
     if flaw != "before the restore":
         report(operator, **{"time": "10-26 22:00"} | changes.get(flaw, {}))
+    if flaw == "late":
+        play(operator, "11-05 09:01", "11-14 00:00")
 
-    assert codes(operator) == ([9, 9] if flaw else [0, 0])
+    assert audit(operator).code == (9 if flaw else 0)
 
 
 @pytest.mark.parametrize(
@@ -176,7 +176,7 @@ def test_an_event_entered_again_must_match_its_kept_original(year, codes, flaw):
         ("SLA:yes", "LCA:yes", 9),
     ],
 )
-def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, codes, lost, again, code):
+def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, audit, lost, again, code):
     operator, _ = before_vote(year)
     for second, choice in enumerate(lost.split()):
         vote(operator, *choice.split(":"), f"11-21 09:45:0{second}")
@@ -185,7 +185,7 @@ def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, codes, l
     for second, choice in enumerate(again.split()):
         vote(operator, *choice.split(":"), f"11-21 09:47:0{second}")
 
-    assert codes(operator) == [code, code]
+    assert audit(operator).code == code
 
 
 def lost_paper_ballot(year):
@@ -202,7 +202,7 @@ def lost_paper_ballot(year):
 
 
 @pytest.mark.parametrize(("place", "code"), [(0, 0), (1, 9), (99, 9)])
-def test_a_resent_quota_must_still_precede_its_ballot(year, codes, place, code):
+def test_a_resent_quota_must_still_precede_its_ballot(year, audit, place, code):
     operator, (quota, *lost) = lost_paper_ballot(year)
     lost.insert(place, quota)
     for second, jws in enumerate(lost):
@@ -210,11 +210,11 @@ def test_a_resent_quota_must_still_precede_its_ballot(year, codes, place, code):
 
     assert operator.entry(quota).is_recorded
     assert recorded(operator, "outcome-decided")
-    assert codes(operator) == [code, code]
+    assert audit(operator).code == code
 
 
 @pytest.mark.parametrize("repeat", ["first", "last"])
-def test_a_whole_lost_ballot_passes_whatever_the_order_of_its_resent_votes(year, codes, repeat):
+def test_a_whole_lost_ballot_passes_whatever_the_order_of_its_resent_votes(year, audit, repeat):
     def set_rule(event):
         for question in event["data"].get("voting", {}).get("questions", ()):
             question["repeat"] = repeat
@@ -233,4 +233,4 @@ def test_a_whole_lost_ballot_passes_whatever_the_order_of_its_resent_votes(year,
     reason = {"first": "all-voted", "last": "deadline"}[repeat]
     assert recorded(operator, "ballot-closed")[-1]["reason"] == reason
     assert recorded(operator, "chair-elected")
-    assert codes(operator) == [0, 0]
+    assert audit(operator).code == 0

@@ -210,7 +210,7 @@ def test_a_loss_that_is_repaired_at_once_passes(year, verify, seed, repair):
 
     reports = verify(history.operator)["with receipts"]
 
-    assert [report.exit_code for report in reports] == [0, 0], reports
+    assert [report.exit_code for report in reports] == [0, 9], reports
 
 
 @pytest.mark.parametrize("event", ["unknown_type", "unknown_judge_version"])

@@ -1,42 +1,27 @@
-"""Lost events pass only in their first order, unless they commute."""
+"""Lost events pass in another order, unless that changes a decision, a result or what stands."""
 
 from random import Random
 
 import pytest
 
-from tests.audit.both_verifiers import both_verifiers
+from tests.audit.both_verifiers import auditing_repairs
 from tests.audit.dishonest import HonestYear, at, payload
-from tests.audit.reordering import CORRECTION, END, try_seed
 from tests.audit.resending import before, play, publish, recorded, restore_to_before
 from tests.support.seeds import seeds
 
 pytestmark = pytest.mark.foreign
-REVERSED = "came back in the other order"
-UNKNOWN = "do not show their first order"
+CORRECTION = {"correction": "Ghi nhầm số liệu"}
 
 
 @pytest.fixture(scope="module")
 def year(tmp_path_factory):
-    return HonestYear(tmp_path_factory.mktemp("year"), end=END)
+    return HonestYear(tmp_path_factory.mktemp("year"), end=at("11-21 10:01"))
 
 
 @pytest.fixture(scope="module")
-def verify(tmp_path_factory):
-    with both_verifiers(tmp_path_factory.mktemp("archive"), alone=False) as verify:
-        yield verify
-
-
-def verdict(verify, operator):
-    """Return the exit code and the findings about pairs, on which both verifiers must agree."""
-    python, javascript = (
-        (
-            report.exit_code,
-            [one["en"] for one in report.document["caveats"] if one["kind"] == "events-reordered"],
-        )
-        for report in verify(operator)["with receipts"]
-    )
-    assert python == javascript
-    return python
+def audit(tmp_path_factory):
+    with auditing_repairs(tmp_path_factory.mktemp("archive")) as audit:
+        yield audit
 
 
 def set_tie_step(operator, officer, time, **step):
@@ -47,7 +32,7 @@ def set_tie_step(operator, officer, time, **step):
     )
 
 
-def test_two_officers_rulebooks_in_the_other_order_are_named(year, verify):
+def test_two_officers_rulebooks_in_the_other_order_change_the_ranking(year, audit):
     operator = before(year, "11-12 20:00")
     chairs = set_tie_step(operator, "LCH", "11-12 21:00", by="group", group="IV")
     deputys = set_tie_step(operator, "LCA", "11-12 21:30", by="base")
@@ -56,41 +41,35 @@ def test_two_officers_rulebooks_in_the_other_order_are_named(year, verify):
     operator.record(chairs, at("11-12 22:20"))
     play(operator, "11-12 23:00", "11-14 00:00")
 
-    code, [finding] = verdict(verify, operator)
+    code, kind, text = audit(operator)
 
     assert recorded(operator, "ranking-consolidated")[-1]["rows"][0]["unit"] == "LCH"
-    assert code == 9
-    for name, jws in (("Lào Cai", deputys), ("Lai Châu", chairs)):
-        entry = operator.entry(jws).position
-        assert f"{name}'s event “rulebook adopted” of 12 November 2020 (entry {entry})" in finding
+    assert (code, kind) == (9, "repair-differs")
+    assert "the result “ranking consolidated”" in text
+    assert "rows[1].unit would have been LCA, but is LCH" in text
 
 
-def test_a_resent_rulebook_must_not_replace_another_officers_new_one(year, verify):
+def test_a_resent_rulebook_must_not_replace_another_officers_new_one(year, audit):
     operator = before(year, "11-12 20:00")
     chairs = set_tie_step(operator, "LCH", "11-12 21:00", by="group", group="IV")
     restore_to_before(operator, chairs, "11-12 22:00")
     set_tie_step(operator, "LCA", "11-12 22:10", by="base")
     operator.record(chairs, at("11-12 22:20"))
 
-    assert verdict(verify, operator) == (9, [])
+    code, _, text = audit(operator)
+
+    assert code == 9
+    assert "Lào Cai's event “rulebook adopted” of 12 November 2020 would have come last" in text
+    assert "ties[1].by would have been base, but is group" in text
 
 
+@pytest.mark.parametrize("order", [1, -1])
+@pytest.mark.parametrize("second_time", ["21:00", "21:30"])
 @pytest.mark.parametrize(
-    ("second_time", "without_receipt", "order", "finding"),
-    [
-        ("21:30", None, 1, None),
-        ("21:30", None, -1, REVERSED),
-        ("21:00", None, 1, None),
-        ("21:00", None, -1, REVERSED),
-        ("21:30", 1, 1, None),
-        ("21:30", 1, -1, REVERSED),
-        ("21:01", 1, 1, UNKNOWN),
-        ("21:30", 0, 1, UNKNOWN),
-        ("21:30", 0, -1, UNKNOWN),
-    ],
+    ("without_receipt", "asked"), [(None, None), (0, "Lai Châu"), (1, "Bộ Văn hóa")]
 )
-def test_an_unlisted_pair_passes_only_in_its_proven_order(
-    year, verify, second_time, without_receipt, order, finding
+def test_unrelated_events_pass_in_any_order_once_both_offices_have_answered(
+    year, audit, second_time, without_receipt, order, asked
 ):
     operator = before(year, "04-01 00:00")
     quota = {"title": "co-bo", "quota": 4, "basis": "CV 1"}
@@ -104,18 +83,18 @@ def test_an_unlisted_pair_passes_only_in_its_proven_order(
     for minute, jws in enumerate(lost[::order]):
         operator.send(jws, arrival=at(f"04-01 22:1{minute}"))
 
-    code, found = verdict(verify, operator)
+    code, kind, text = audit(operator)
 
-    if finding is None:
-        assert (code, found) == (0, [])
+    if asked is None:
+        assert (code, kind) == (0, "repair-replayed")
     else:
-        assert code == 9
-        assert finding in found[0]
+        assert (code, kind) == (9, "receipts-needed")
+        assert asked in text.partition(":")[0]
 
 
 @pytest.mark.parametrize("seed", seeds(2))
 @pytest.mark.search
-def test_a_days_reports_pass_in_any_order_of_the_units(year, verify, seed):
+def test_a_days_reports_pass_in_any_order_of_the_units(year, audit, seed):
     operator = before(year, "10-26 00:00")
     units = list(year.scenario.setup.publishers)
     lost = {unit: [] for unit in units}
@@ -131,10 +110,10 @@ def test_a_days_reports_pass_in_any_order_of_the_units(year, verify, seed):
             operator.record(jws, at(f"10-26 16:0{minute}"))
 
     assert len(recorded(operator, "score-sheet-submitted")) == len(units)
-    assert verdict(verify, operator) == (0, [])
+    assert audit(operator).code == 0
 
 
-def test_a_whole_paper_ballot_passes_with_its_counts_and_signatures_exchanged(year, verify):
+def test_a_whole_paper_ballot_passes_with_its_counts_and_signatures_exchanged(year, audit):
     operator = before(year, "11-21 09:00")
     lost = [sent for sent in year.sent if at("11-21 09:00") <= sent.arrival < at("11-21 09:20")]
     for sent in lost:
@@ -144,13 +123,4 @@ def test_a_whole_paper_ballot_passes_with_its_counts_and_signatures_exchanged(ye
         operator.record(lost[index].jws, at(f"11-21 09:31:0{second}"))
 
     assert recorded(operator, "outcome-decided")
-    assert verdict(verify, operator) == (0, [])
-
-
-@pytest.mark.parametrize("seed", seeds(8))
-@pytest.mark.search
-def test_a_repair_that_passes_has_the_original_results(year, verify, seed):
-    trial = try_seed(year, verify, seed)
-
-    assert not trial.is_false_pass
-    assert 4 not in trial.codes
+    assert audit(operator).code == 0

@@ -50,6 +50,8 @@ class Cause(NamedTuple):
     kept: int = 0
     """The number of entries that a restore kept."""
     restored_ms: int = 0
+    position: int = 0
+    """The position of a restore's entry."""
 
 
 @dataclass(slots=True)
@@ -61,6 +63,16 @@ class _Restore:
     signed_ms: int
     kept: int
     seen_by: dict[str, tuple[int, int]] = field(default_factory=dict)
+
+    def as_cause(self) -> Cause:
+        return Cause(
+            f"lần khôi phục ở mục {self.position}",
+            f"the restore at entry {self.position}",
+            is_restore=True,
+            kept=self.kept,
+            restored_ms=max(self.rx_ms, self.signed_ms),
+            position=self.position,
+        )
 
     def could_cause(self, loss: Loss) -> bool:
         if not self.kept < min(loss.position, self.position) or loss.seen >= self.position:
@@ -137,9 +149,14 @@ class Causes:
         return 0
 
     @property
-    def has_restore(self) -> bool:
-        """Whether the log has recorded a restore so far."""
-        return bool(self._restores)
+    def restore_positions(self) -> list[int]:
+        """The positions of the restores that the log has recorded so far."""
+        return [restore.position for restore in self._restores]
+
+    def first_restore(self, loss: Loss) -> Cause | None:
+        """Return the earliest restore that could have caused *loss*. A later one found the event lost already."""
+        causing = (restore for restore in self._restores if restore.could_cause(loss))
+        return next((restore.as_cause() for restore in causing), None)
 
     def has_restore_before(self, position: int, loss: Loss) -> bool:
         """Return whether a restore before the entry at *position* could have caused *loss*."""
@@ -152,14 +169,7 @@ class Causes:
     def _possible_causes(self, loss: Loss) -> Iterator[Cause]:
         for restore in reversed(self._restores):
             if restore.could_cause(loss):
-                vi = f"lần khôi phục ở mục {restore.position}"
-                yield Cause(
-                    vi,
-                    f"the restore at entry {restore.position}",
-                    is_restore=True,
-                    kept=restore.kept,
-                    restored_ms=max(restore.rx_ms, restore.signed_ms),
-                )
+                yield restore.as_cause()
         for kid in loss.needed_keys:
             if self._had_key_ended(kid, loss):
                 yield Cause(f"việc khóa {kid} hết hiệu lực", f"the end of the key {kid}")

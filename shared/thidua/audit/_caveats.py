@@ -15,6 +15,16 @@ MAX_LISTED: Final = 100
 MAX_RESULTS: Final = 20
 CLOCK_TOLERANCE_MS: Final = 120_000
 """The difference up to which two times count as equal. The desk corrects clocks that are off by half of this."""
+REPAIR_KINDS: Final = frozenset(
+    {
+        "repair-replayed",
+        "repair-differs",
+        "repair-not-replayed",
+        "repair-not-examined",
+        "receipts-needed",
+    }
+)
+"""The findings on what a restore lost, which a report's first page states."""
 
 
 class Severity(StrEnum):

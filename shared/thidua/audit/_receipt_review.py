@@ -24,10 +24,9 @@ from thidua.audit._caveats import (
     printable,
     short_type,
 )
-from thidua.audit._effects import Effects
-from thidua.audit._lost_order import LostOrder
-from thidua.audit._reentries import Reentries
-from thidua.audit._summaries import describe_event, describe_pair, format_day, office_names
+from thidua.audit._repair.review import RepairReview, ShownLoss
+from thidua.audit._repair.wording import NEEDS_JUDGES
+from thidua.audit._summaries import describe_event, format_day, office_names
 from thidua.client.receipts import DOOR, hash_in
 from thidua.clock import format_ms, from_ms, parse_ms, to_ms
 from thidua.contracts import CONTRACTS, SERVICES, service_of
@@ -44,6 +43,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from thidua.audit._causes import Cause, Causes
+    from thidua.audit._repair.log_tail import Logged
+    from thidua.audit._repair.review import AuditedLog
     from thidua.audit.authentic import Authenticity
     from thidua.client._receipt_files import KeptReceipts
     from thidua.client.receipts import ReceiptClaims
@@ -86,11 +87,18 @@ class _LoggedEventDetails(NamedTuple):
 
     position: int
     rx_ms: int
-    is_recorded: bool
-    refusal_code: str | None
     signed_ms: int | None
     is_confirmed: bool
     event: Event | None
+
+
+class _RestoredLoss(NamedTuple):
+    """A contradicted receipt that a restore could explain, with the kind and the text of its finding."""
+
+    kind: str
+    shown: ShownLoss
+    text: Bilingual
+    cause: Cause
 
 
 @dataclass(slots=True)
@@ -125,6 +133,7 @@ class ReceiptReview:
     ) -> None:
         self.passed = 0
         self.confirmed: set[str] = set()
+        self.examined_restores: set[int] = set()
         self._kept = kept
         self._authentic = authentic
         self._folds = folds
@@ -146,11 +155,9 @@ class ReceiptReview:
                 queue = self._queue_name(service_of(envelope.type) or "", envelope.subject)
                 self._waiting.setdefault(queue, []).append(arrival)
         self._receipts_by_position: dict[int, list[ReceiptClaims]] = {}
-        self._receipts_by_event: dict[str, list[ReceiptClaims]] = {}
         self._received: dict[str, list[int]] = {}
         for claims, _ in kept.receipts:
             self._receipts_by_position.setdefault(claims.position, []).append(claims)
-            self._receipts_by_event.setdefault(claims.hash, []).append(claims)
             self._received.setdefault(claims.hash, []).append(parse_ms(claims.rx))
         for arrival in self._arrivals:
             self._received.setdefault(arrival.hash, []).append(arrival.rx_ms)
@@ -162,12 +169,7 @@ class ReceiptReview:
         }
         self._logged: dict[str, _LoggedEventDetails] = {}
         self._matching: set[ReceiptClaims] = set()
-        originals = {name: kept.events[name] for name in self._envelopes}
-        self._reentries = Reentries(originals, self._received, causes)
-        self._effects = Effects(folds, self._reentries.received)
-        self._order = LostOrder(self._reentries.received, self._lost_position)
-        self._repaired: dict[tuple[str, Cause], None] = {}
-        """Each year or registry in which a receipt shows a restore's loss, in order."""
+        self._restored: list[_RestoredLoss] = []
 
     def is_confirmed(self, event: Event) -> bool:
         """Return whether the publisher has confirmed the arrival time of *event*, with the same key that signed the event."""
@@ -197,17 +199,11 @@ class ReceiptReview:
         claimed = self._receipts_by_position.get(entry.position, ())
         self._matching.update(claims for claims in claimed if claims.names(entry))
         name = hash_in(entry) if event is None else event.hash
-        if event is not None and entry.is_recorded:
-            originals = self._reentries.observe(entry, event)
-            self._effects.observe(entry, event, originals)
-            self._order.observe(entry, event, may_be_reentry=bool(originals))
         if name not in self._wanted:
             return
         self._logged[name] = _LoggedEventDetails(
             entry.position,
             entry.rx_ms,
-            entry.is_recorded,
-            None if entry.refused is None else str(entry.refused["code"]),
             None if event is None else to_ms(event.time),
             event is not None and self.is_confirmed(event),
             event,
@@ -215,17 +211,16 @@ class ReceiptReview:
         if event is None and name in self._kept.events:
             self._replay_schema_refusal(entry, self._kept.events[name])
 
-    def finish(self, is_added_key: Callable[[str], bool]) -> None:
+    def finish(self, log: AuditedLog, *, is_of_one_office: bool) -> None:
         """Compare every receipt with the log."""
-        self._reentries.match(self._logged, is_added_key)
-        self._effects.finish()
         for claims, jws in self._kept.receipts:
             if self._is_signed_by_door(jws, claims.origin, claims.hash):
                 self._compare_receipt_with_log(claims, jws)
         for arrival in self._arrivals:
             if self._is_signed_by_door(arrival.jws, arrival.origin, arrival.hash):
                 self._compare_arrival_receipt_with_log(arrival)
-        self._report_doubtful_pairs()
+        if self._restored:
+            self._review_repair(log, is_of_one_office=is_of_one_office)
         for claims_of_publisher, _ in self._kept.countersignatures:
             logged = self._logged.get(claims_of_publisher.hash)
             if logged is not None and logged.is_confirmed:
@@ -248,34 +243,58 @@ class ReceiptReview:
                     "not in the log, and no receipt shows that the door received it",
                 )
 
-    def _lost_position(self, name: str) -> int | None:
-        receipts = self._receipts_by_event.get(self._reentries.original(name), ())
-        lost = [(claims.rx, claims.position) for claims in receipts if claims not in self._matching]
-        if not lost:
-            return None
-        return min(lost)[1]
-
-    def _report_doubtful_pairs(self) -> None:
-        names = office_names(self._authentic)
-        pairs = {
-            pair: subject
-            for subject, restore in self._repaired
-            for pair in self._order.doubtful_pairs(subject, restore)
-        }
-        for pair, subject in pairs.items():
-            summary = describe_pair(names, pair)
-            self._report(
-                Caveat(
-                    "events-reordered",
-                    "V18",
-                    pair.first.position,
-                    in_language(summary, Language.VI),
-                    in_language(summary, Language.EN),
-                    affected_results(service_of(pair.second.type) or "", subject),
-                    Severity.INCONCLUSIVE,
-                    summary=summary,
+    def _review_repair(self, log: AuditedLog, *, is_of_one_office: bool) -> None:
+        """Report the losses that a restore could explain. They pass only if the replay finds no difference."""
+        losses = [loss.shown for loss in self._restored]
+        self.examined_restores = {loss.restore.position for loss in losses}
+        if not self._folds:
+            for loss in self._restored:
+                self._report_unresolved(
+                    loss, self._logged.get(loss.shown.hash), concat("; ", NEEDS_JUDGES)
                 )
+            return
+        review = RepairReview(log, losses, self._kept.events, self.confirmed)
+        repair = review.decide(is_of_one_office=is_of_one_office)
+        self._report(repair.caveat)
+        for loss in self._restored:
+            name = loss.shown.hash
+            if repair.passes:
+                self._report_resent(loss, repair.returned.get(name))
+            else:
+                self._report_unresolved(loss, repair.returned.get(name) or self._logged.get(name))
+
+    def _report_resent(self, loss: _RestoredLoss, standing: Logged | None) -> None:
+        name = loss.shown.hash
+        if standing is None and name not in self._logged:
+            vi = f"{loss.text.vi}; sự kiện không có hiệu lực nên không cần gửi lại"
+            en = f"{loss.text.en}; it had no effect, and need not be resent"
+            self._add_caveat("event-not-logged", Severity.WARNING, name, vi, en)
+            return
+        vi = f"{loss.text.vi}, gửi lại sau khi khôi phục"
+        en = f"{loss.text.en}, resent after a restore"
+        if standing is not None and standing.hash != name:
+            vi += f" (nhập lại ở mục {standing.position})"
+            en += f" (entered again as entry {standing.position})"
+        self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
+
+    def _report_unresolved(
+        self, loss: _RestoredLoss, standing: Logged | _LoggedEventDetails | None, advice: str = ""
+    ) -> None:
+        place = ""
+        if standing is not None:
+            place = both(
+                f"; nay là mục {standing.position}", f"; it is now entry {standing.position}"
             )
+        shown = loss.shown
+        self._add_caveat(
+            loss.kind,
+            Severity.INCONCLUSIVE,
+            shown.hash,
+            *loss.text,
+            received_ms=shown.rx_ms,
+            cause=loss.cause,
+            remark=concat(place, advice),
+        )
 
     def _queue_name(self, service: str, subject: str) -> str:
         # A sandbox keeps one clock for each subject.
@@ -296,16 +315,6 @@ class ReceiptReview:
             # The door signs only for a key that it knows, so an unknown key has lost its registration too.
             and (key is None or key.may_sign(envelope.type))
             and not (contract is not None and contract.data in LOG_CONTROL_EVENTS)
-        )
-
-    def _has_same_effect(self, name: str, loss: Loss, kept: int) -> bool:
-        """Return whether a lost event, or the one that its office entered in its place, does what it first did."""
-        received_ms = loss.received_ms or 0
-        if logged := self._logged.get(name):
-            return not logged.is_recorded or self._effects.is_same(name, received_ms, kept)
-        reentry = self._reentries.find(name, loss)
-        return reentry is not None and self._effects.is_same(
-            reentry.hash, received_ms, kept, is_reentered=True
         )
 
     def _is_signed_by_door(self, jws: ParsedJws, origin: str, name: str) -> bool:
@@ -348,8 +357,7 @@ class ReceiptReview:
             name,
             loss._replace(receipt_key=jws.kid),
             Bilingual(vi, en),
-            # Only a recorded event can stand for one that the log lacks.
-            has_same_decision=claims.code == (None if logged is None else logged.refusal_code),
+            claims,
         )
 
     def _compare_arrival_receipt_with_log(self, arrival: _Arrival) -> None:
@@ -375,9 +383,6 @@ class ReceiptReview:
                 name,
                 loss._replace(receipt_key=arrival.jws.kid),
                 Bilingual(vi, en),
-                has_same_decision=logged is None
-                or logged.is_recorded
-                or self._was_refused_alike(arrival, logged),
             )
         elif arrival.is_owed is not None:
             vi += "; khi đó sự kiện không nối tiếp chuỗi của khóa"
@@ -402,7 +407,7 @@ class ReceiptReview:
             text = Bilingual(f"{vi}, trước cả lúc ký", f"{en}, before it was signed")
             # No loss of entries makes an event earlier, hence the position 0.
             loss = Loss(0, received_ms=arrival.rx_ms, receipt_key=arrival.jws.kid)
-            self._report_loss("event-redated", arrival.hash, loss, text, has_same_decision=False)
+            self._report_loss("event-redated", arrival.hash, loss, text)
         else:
             vi += "; chỉ đúng nếu đã gửi hai lần"
             en += "; correct only if it was sent twice"
@@ -428,14 +433,6 @@ class ReceiptReview:
         kids = self._kept.events[name].kid, service_key_id(judged_by(later))
         loss = self._loss(name, later.position, arrival.rx_ms)
         return loss._replace(overtaken_ms=later.rx_ms, needed_keys=kids)
-
-    def _was_refused_alike(self, arrival: _Arrival, logged: _LoggedEventDetails) -> bool:
-        """Return whether a receipt for this same arrival shows the log's refusal, so that the later date did not cause it."""
-        return any(
-            (claims.hash, claims.code, parse_ms(claims.rx))
-            == (arrival.hash, logged.refusal_code, arrival.rx_ms)
-            for claims, _ in self._kept.receipts
-        )
 
     def _replay_schema_refusal(self, entry: Entry, jws: ParsedJws) -> None:
         """
@@ -471,26 +468,22 @@ class ReceiptReview:
             self._add_caveat("event-wrongly-refused", Severity.FAILURE, jws.hash, vi, en)
 
     def _report_loss(
-        self, kind: str, name: str, loss: Loss, text: Bilingual, *, has_same_decision: bool
+        self, kind: str, name: str, loss: Loss, text: Bilingual, claims: ReceiptClaims | None = None
     ) -> None:
-        """Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass."""
+        """Report that the log contradicts a receipt. A possible cause makes that inconclusive, and a restore is replayed."""
         cause = self._causes.find(loss)
-        if cause is not None and cause.is_restore and (event := self._event_named(name)):
-            self._repaired[event.subject, cause] = None
+        restore = self._causes.first_restore(loss)
         if cause is None:
             self._add_caveat(kind, Severity.FAILURE, name, *text, received_ms=loss.received_ms)
-        elif (
-            cause.is_restore and has_same_decision and self._has_same_effect(name, loss, cause.kept)
-        ):
-            vi, en = f"{text.vi}, gửi lại sau khi khôi phục", f"{text.en}, resent after a restore"
-            if reentry := self._reentries.find(name, loss):
-                vi += f" (nhập lại ở mục {reentry.position})"
-                en += f" (entered again as entry {reentry.position})"
-            self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
-        else:
+        elif restore is None:
             self._add_caveat(
                 kind, Severity.INCONCLUSIVE, name, *text, received_ms=loss.received_ms, cause=cause
             )
+        else:
+            shown = ShownLoss(name, loss.received_ms or 0, restore)
+            if claims is not None:
+                shown = shown._replace(position=claims.position, refusal=claims.code)
+            self._restored.append(_RestoredLoss(kind, shown, text, cause))
 
     def _add_caveat(
         self,
@@ -502,6 +495,7 @@ class ReceiptReview:
         *,
         received_ms: int | None = None,
         cause: Cause | None = None,
+        remark: str = "",
     ) -> None:
         label, envelope, logged = name, self._envelopes.get(name), self._logged.get(name)
         affects: tuple[str, ...] = ()
@@ -515,6 +509,9 @@ class ReceiptReview:
             why = Bilingual(
                 f"; {cause.vi} có thể là nguyên nhân", f"; {cause.en} could have caused this"
             )
+        why = Bilingual(
+            why.vi + in_language(remark, Language.VI), why.en + in_language(remark, Language.EN)
+        )
         summary = ""
         if severity is not Severity.WARNING:
             summary = concat(self._summarise(kind, name, received_ms), both(*why), ".")

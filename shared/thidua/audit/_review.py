@@ -12,6 +12,8 @@ from thidua.audit._file_review import FileReview
 from thidua.audit._paper_review import PaperCheck, check_checkpoint
 from thidua.audit._power_review import PowerReview
 from thidua.audit._receipt_review import ReceiptReview, needed_keys
+from thidua.audit._repair.review import AuditedLog, repair_caveat
+from thidua.audit._repair.wording import describe_unexamined
 from thidua.audit._seen_review import SeenReview
 from thidua.audit._timing_review import TimingReview
 from thidua.client._receipt_files import KeptReceipts
@@ -38,6 +40,8 @@ class PublisherEvidence:
     receipts: KeptReceipts = field(default_factory=KeptReceipts)
     files: Mapping[Path, str] = field(default_factory=dict)
     papers: Sequence[Paper] = ()
+    is_of_one_office: bool = False
+    """Whether an office checks its own receipts, and so cannot be asked for the others'."""
 
     @property
     def checks(self) -> tuple[str, ...]:
@@ -97,6 +101,8 @@ class Review:
         receipts = ReceiptReview(
             evidence.receipts, authentic, folds, report, self._causes, self._seen.is_of_this_log
         )
+        self._log = AuditedLog(authentic, tiles, folds, self._causes, self._powers.is_added_key)
+        self._is_of_one_office = evidence.is_of_one_office
         self._receipts = receipts if evidence.receipts else None
         self._files = FileReview(evidence.files, report) if evidence.files else None
         self._timing = None
@@ -138,9 +144,10 @@ class Review:
             self._timing.finish()
         confirmed: set[str] = set()
         if self._receipts is not None:
-            self._receipts.finish(self._powers.is_added_key)
+            self._receipts.finish(self._log, is_of_one_office=self._is_of_one_office)
             confirmed = self._receipts.confirmed
             passed["V18"] = self._receipts.passed
+        self._report_unexamined_restores()
         self.coverage = self._coverage.finish(confirmed)
         disproved = self._receipts is not None and self.caveats.has_failure("V18")
         if seen := self._seen.finish(has_conflicting_receipt=disproved):
@@ -158,6 +165,15 @@ class Review:
             elif not check.paper.is_excused:
                 self.caveats.add(check.checkpoint_caveat())
         return passed
+
+    def _report_unexamined_restores(self) -> None:
+        examined = set()
+        if self._receipts is not None:
+            examined = self._receipts.examined_restores
+        for position in self._causes.restore_positions:
+            if position not in examined and not self._is_of_one_office:
+                text = describe_unexamined(position)
+                self.caveats.add(repair_caveat("repair-not-examined", position, text))
 
 
 def is_contradicted_receipt(caveat: Caveat) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import Bilingual, both, concat, fill
-from thidua.audit._caveats import Severity, printable, short_type
+from thidua.audit._caveats import REPAIR_KINDS, Severity, printable, short_type
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.clock import LOCAL, from_ms
 from thidua.errors import ThiduaError
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from thidua.audit._caveats import Caveat
-    from thidua.audit._lost_order import Pair
     from thidua.audit.authentic import Authenticity
     from thidua.audit.checks import Result
     from thidua.tlog.tiles import TileFolder
@@ -83,31 +82,6 @@ def describe_event(names: Mapping[str, str], source: str, wire_type: str, ms: in
     return both(f"{noun.vi} của {who} ngày {day.vi}", f"{who}'s {noun.en} of {day.en}")
 
 
-def describe_pair(names: Mapping[str, str], pair: Pair) -> str:
-    """Return the sentence that names two lost events whose order has, or may have, changed."""
-    first, second = (
-        concat(
-            describe_event(names, one.sender, one.type, one.act.signed_ms),
-            both(f" (mục {one.position})", f" (entry {one.position})"),
-        )
-        for one in (pair.first, pair.second)
-    )
-    finding = both(
-        "được gửi lại sau khi khôi phục, nhưng các biên nhận chưa cho biết thứ tự ban đầu.",
-        "came back after a restore, and the receipts do not show their first order.",
-    )
-    if pair.is_reversed:
-        finding = both(
-            "được gửi lại sau khi khôi phục theo thứ tự ngược với ban đầu.",
-            "came back in the other order after a restore.",
-        )
-    advice = both(
-        "Hãy xem thứ tự của hai mục này có làm thay đổi kết quả hay không.",
-        "Check whether their order changes a result.",
-    )
-    return concat(first, both(" và ", " and "), second, " ", finding, " ", advice)
-
-
 def summarise(
     results: Sequence[Result],
     caveats: Sequence[Caveat],
@@ -120,8 +94,7 @@ def summarise(
         (Verdict.NOT_CHECKED, Severity.INCONCLUSIVE),
     ):
         found = [caveat for caveat in caveats if caveat.severity is severity and caveat.summary]
-        # A receipt that only reaches beyond this copy says least, and a contradicted one names the event.
-        found.sort(key=lambda caveat: (caveat.kind == "receipt-unproven", caveat.check != "V18"))
+        found.sort(key=_rank_for_headline)
         open_checks = [result for result in results if result.verdict is verdict]
         summarised = {caveat.check for caveat in found}
         faults = [result for result in open_checks if result.check not in summarised]
@@ -133,6 +106,11 @@ def summarise(
         if found:
             return found[0].summary
     return ""
+
+
+def _rank_for_headline(caveat: Caveat) -> tuple[bool, bool, bool]:
+    """A replay's finding says most. A contradicted receipt names its event, unless it only reaches beyond this copy."""
+    return caveat.kind not in REPAIR_KINDS, caveat.kind == "receipt-unproven", caveat.check != "V18"
 
 
 def _summarise_result(result: Result, names: Mapping[str, str], files: TileFolder | None) -> str:

@@ -255,7 +255,7 @@ class TimingReview:
         if code == Code.DUPLICATE_ID:
             return False
         fold = self._folds[judged_by(entry)]
-        if changes_days_late(fold, event, as_signed.rx):
+        if _changes_days_late(fold, event, as_signed.rx):
             return True
         if as_signed.rx < event.rx and code != Code.DEADLINE_PASSED:
             # A judge cannot tell whether a ballot that has closed was open at an earlier time.
@@ -297,13 +297,11 @@ class TimingReview:
         self._report(Caveat("schema-refusal", "V13", entry.position, vi, en, affects))
 
 
-def changes_days_late(fold: Folded[Any] | None, event: Event, rx: datetime) -> bool:
-    """Return whether *event* would be late by another number of days if it had arrived at *rx*. Without the state *fold*, it might."""
+def _changes_days_late(fold: Folded[Any], event: Event, rx: datetime) -> bool:
+    """Return whether *event* would be late by another number of days if it had arrived at *rx*."""
     name, day = _deadline_name(event.data), event._replace(rx=rx).day
     if name is None or day == event.day:
         return False
-    if fold is None:
-        return True
     deadline = _deadlines(fold, event.subject).get(name)
     return deadline is not None and deadline.days_late(event.day) != deadline.days_late(day)
 

@@ -7,6 +7,7 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from thidua._language import both, concat, join
+from thidua.audit._caveats import REPAIR_KINDS, Severity
 from thidua.audit._coverage import summarise_coverage
 from thidua.audit.checks import Verdict
 
@@ -87,8 +88,18 @@ def format_verdict(verified: Verified) -> str:
 
 
 def verdict_paragraphs(verified: Verified) -> list[str]:
-    """Return what is said of the disputed papers, of the log, and of all papers."""
-    return [*name_disputed_papers(verified), _judge_log(verified), *_count_papers(verified)]
+    """Return what is said of the disputed papers, of the log, of its restores, and of all papers."""
+    repairs = [
+        caveat.summary
+        for caveat in verified.caveats
+        if caveat.kind in REPAIR_KINDS and caveat.severity is Severity.WARNING and caveat.summary
+    ]
+    return [
+        *name_disputed_papers(verified),
+        _judge_log(verified),
+        *repairs,
+        *_count_papers(verified),
+    ]
 
 
 def _judge_log(verified: Verified) -> str:
@@ -105,17 +116,23 @@ def _judge_log(verified: Verified) -> str:
     )
     sentences = [concat(heading, ": ", proven)]
     if _verdicts(verified)["V18"] is Verdict.HOLDS:
-        sentences.append(
-            both(
-                "Sổ khớp với các biên nhận được cung cấp.",
-                "The log agrees with the given receipts.",
-            )
-        )
+        sentences.append(_compare_with_receipts(verified))
         sentences.append(summarise_coverage(verified.coverage))
     if continued := sum(check.state == "continued" for check in verified.papers):
         vi = f"Sổ khớp với mã xác nhận của cả {continued} văn bản đọc được mã."
         sentences.append(both(vi, f"The log continues the papers' checkpoints ({continued})."))
     return join(" ", sentences)
+
+
+def _compare_with_receipts(verified: Verified) -> str:
+    if any(caveat.kind == "repair-replayed" for caveat in verified.caveats):
+        return both(
+            "Sổ khớp với các biên nhận được cung cấp, trừ biên nhận của các mục bị mất khi khôi phục.",
+            "The log agrees with the given receipts, except those of the entries that a restore lost.",
+        )
+    return both(
+        "Sổ khớp với các biên nhận được cung cấp.", "The log agrees with the given receipts."
+    )
 
 
 def _count_papers(verified: Verified) -> list[str]:

@@ -300,7 +300,8 @@ def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json
     from thidua.cli.verify import EXIT_NOT_CHECKED  # noqa: PLC0415 - slow to import
 
     judges = tuple(point.load() for point in entry_points(group="thidua.judges"))
-    task = Task(archive, policy_in(policy, archive), judges, evidence=PublisherEvidence(kept))
+    evidence = PublisherEvidence(kept, is_of_one_office=True)
+    task = Task(archive, policy_in(policy, archive), judges, evidence=evidence)
     with exit_on_archive_error():
         verified = verify(task)
     result = next(result for result in verified.results if result.check == "V18")

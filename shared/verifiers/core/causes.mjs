@@ -36,16 +36,12 @@ export class Causes {
     if (event.type.startsWith("thidua.units.clock-corrected.")) this.corrections.push({ position, wrongMs: rxMs, rightMs: signedTime(event) });
   }
 
-  hasRestoreBefore(position, loss) {
-    return this.restores.some((one) => one.position < position && couldRestoreCause(one, loss));
-  }
-
   // Return a recorded event that could have caused the loss, or null. Only a restore can move an event and leave its effect.
   find(loss) {
     const restore = this.restores.filter((one) => couldRestoreCause(one, loss)).at(-1);
     if (restore) {
       const words = { vi: `lần khôi phục ở mục số ${restore.position}`, en: `the restore at entry ${restore.position}` };
-      return { ...words, isRestore: true, kept: restore.kept, restoredMs: Math.max(restore.rxMs, restore.signedMs) };
+      return { ...words, isRestore: true };
     }
     const kid = loss.neededKeys?.find((one) => this.log.keys.get(one)?.endedAt < loss.position || this.log.keys.get(one)?.expires <= loss.overtakenMs);
     if (kid) return { vi: `việc khóa ${kid} hết hiệu lực`, en: `the end of the key ${kid}` };

@@ -12,9 +12,6 @@ export function formatTime(ms) {
   return match ? `${match[4]} giờ ${match[5]} ngày ${match[3]}/${match[2]}/${match[1]}` : "(không rõ)";
 }
 
-// Return the day in Vietnam, counted from 1 January 1970.
-export const localDay = (ms) => Math.floor((ms + VIETNAM_OFFSET_MS) / 86_400_000);
-
 export const isoTime = (ms) => new Date(ms).toJSON();
 
 export class Caveats {

@@ -158,7 +158,7 @@ async function checkEntries({ archive, receipts, papers, disclosures, onProgress
     if (!receipts.length) verdicts.record("V18", "nothing", "no receipts were given");
     else if (areReceiptsRead) {
       await verdicts.attempt(["V18"], async () => {
-        await receiptReview.finish((unknown.position ?? head.size + 1) - 1, review.addedKeys);
+        await receiptReview.finish((unknown.position ?? head.size + 1) - 1);
         if (!receiptReview.passed) verdicts.record("V18", "nothing", "no receipt was confirmed");
       });
     }

@@ -1,13 +1,10 @@
 // Check V18: the log agrees with the receipts that publishers kept. A receipts file has one compact JWS per line.
 
 import { CLOCK_TOLERANCE_MS, formatTime } from "./caveats.mjs";
-import { Effects } from "./effects.mjs";
 import { UnreadableError } from "./errors.mjs";
 import { hashOf, isJwsSignedBy, parseJws } from "./jws.mjs";
 import { isKeyFor, signedTime } from "./log.mjs";
-import { LostOrder } from "./lost_order.mjs";
-import { Reentries } from "./reentries.mjs";
-import { describeEvent, describePair, formatDay } from "./summaries.mjs";
+import { describeEvent, formatDay } from "./summaries.mjs";
 
 const isText = (...values) => values.every((value) => typeof value === "string");
 const isTimed = ({ origin, rx }) => isText(origin, rx) && !Number.isNaN(Date.parse(rx));
@@ -66,9 +63,6 @@ export class ReceiptReview {
   logged = new Map();
   waiting = new Map();
   received = new Map();
-  receiptsByEvent = new Map();
-  // Each year or registry in which a receipt shows a restore's loss.
-  repaired = new Map();
 
   constructor(kept, { log, caveats, causes, seen, names }) {
     Object.assign(this, { kept, log, caveats, causes, seen, names, events: new Map(kept.events.map((jws) => [jws.hash, jws])) });
@@ -86,12 +80,6 @@ export class ReceiptReview {
     for (const { hash, rxMs } of [...kept.receipts.map(({ payload }) => ({ hash: payload.hash, rxMs: Date.parse(payload.rx) })), ...this.arrivals]) {
       this.received.set(hash, [...(this.received.get(hash) ?? []), rxMs]);
     }
-    for (const { payload } of kept.receipts) {
-      this.receiptsByEvent.set(payload.hash, [...(this.receiptsByEvent.get(payload.hash) ?? []), payload]);
-    }
-    this.reentries = new Reentries(this.events, this.received, causes);
-    this.effects = new Effects((hash) => this.reentries.timesOf(hash));
-    this.order = new LostOrder((hash) => this.reentries.timesOf(hash), (hash) => this.lostPosition(hash));
     this.wanted = new Set([...this.received.keys(), ...kept.events.flatMap(({ hash, payload }) => [hash, payload.prev]), ...kept.countersignatures.map(({ payload }) => payload.hash)]);
   }
 
@@ -124,11 +112,6 @@ export class ReceiptReview {
   // Note the entry if a receipt concerns it, and return whether its publisher countersigned its arrival time.
   async observe(entry) {
     const { position, raw, rx, rxMs, refused, jws, event, kid, hash } = entry;
-    if (!refused && this.received.size) {
-      const originals = this.reentries.observe(entry);
-      this.effects.observe(entry, originals);
-      this.order.observe(entry, originals.length > 0);
-    }
     if (!this.wanted.has(hash)) return false;
     let isConfirmed = false;
     for (const countersignature of jws ? this.kept.countersignatures : []) {
@@ -145,11 +128,9 @@ export class ReceiptReview {
     return isConfirmed;
   }
 
-  async finish(size, addedKeys) {
-    this.reentries.match(this.logged, addedKeys);
+  async finish(size) {
     for (const jws of this.kept.receipts) if (await this.isSignedByDoor(jws, jws.payload.hash)) this.compareReceipt(jws, size);
     for (const arrival of this.arrivals) if (await this.isSignedByDoor(arrival.jws, arrival.hash)) this.compareArrival(arrival, size);
-    this.reportDoubtfulPairs();
     for (const { payload } of this.kept.countersignatures) {
       if (this.logged.get(payload.hash)?.isConfirmed) this.passed += 1;
       else this.add("receipt-unproven", "inconclusive", payload.hash, "Xác nhận của bên gửi không khớp với khóa ký hoặc thời điểm nhận ghi trong sổ.", "the countersignature does not match the log");
@@ -166,26 +147,6 @@ export class ReceiptReview {
     return logged.position === position && logged.entryHash === entryHash && logged.code === code && logged.rx === rx;
   }
 
-  lostPosition(hash) {
-    const receipts = this.receiptsByEvent.get(this.reentries.original(hash)) ?? [];
-    const lost = receipts.filter((claims) => !this.agreesWithLog(claims));
-    lost.sort((a, b) => Date.parse(a.rx) - Date.parse(b.rx) || a.position - b.position);
-    return lost[0]?.position ?? null;
-  }
-
-  reportDoubtfulPairs() {
-    const found = new Map();
-    for (const { subject, cause } of this.repaired.values()) {
-      for (const pair of this.order.doubtfulPairs(subject, cause)) {
-        const summary = describePair(this.names, pair);
-        found.set(summary.en, { position: pair.first.position, subject, ...summary, summary });
-      }
-    }
-    for (const caveat of found.values()) {
-      this.caveats.add({ kind: "events-reordered", check: "V18", severity: "inconclusive", ...caveat });
-    }
-  }
-
   async isSignedByDoor(jws, hash) {
     const key = this.log.keys.get(jws.header.kid);
     if (jws.payload.origin === this.log.origin && key?.owner === "/services/door" && (await isJwsSignedBy(jws, key))) return true;
@@ -194,7 +155,7 @@ export class ReceiptReview {
   }
 
   compareReceipt(jws, size) {
-    const { hash, position, outcome, code, rx } = jws.payload;
+    const { hash, position, outcome, rx } = jws.payload;
     const logged = this.logged.get(hash);
     if (this.agreesWithLog(jws.payload)) {
       this.confirmed.add(hash);
@@ -206,10 +167,10 @@ export class ReceiptReview {
     const loss = this.loss(hash, position, Date.parse(rx));
     if (!logged && position > size && !this.causes.find(loss)) {
       this.add("receipt-unproven", "inconclusive", hash, `${vi}, nhưng bản sao chỉ có ${size} mục: bản sao đã cũ, hoặc sổ đã bị cắt bớt.`, `${en}; this copy is out of date, or the log was rolled back`);
-    } else if (!logged) this.reportLoss("event-dropped", jws, hash, loss, outcome === "recorded", `${vi}, nhưng sổ không có nội dung này.`, `${en}; the log does not have the event`);
+    } else if (!logged) this.reportLoss("event-dropped", jws, hash, loss, `${vi}, nhưng sổ không có nội dung này.`, `${en}; the log does not have the event`);
     else {
       const other = `${vi}, nhưng sổ ghi khác: mục số ${logged.position}, nhận lúc ${formatTime(logged.rxMs)}.`;
-      this.reportLoss("entry-changed", jws, hash, loss, logged.code === code, other, `${en}; the log has a different entry`);
+      this.reportLoss("entry-changed", jws, hash, loss, other, `${en}; the log has a different entry`);
     }
   }
 
@@ -227,23 +188,17 @@ export class ReceiptReview {
       const earliest = logged.signedMs - CLOCK_TOLERANCE_MS;
       if (logged.rxMs < earliest && earliest <= rxMs && !logged.isConfirmed) {
         // No loss of entries makes an event earlier, hence the position 0.
-        this.reportLoss("event-redated", jws, hash, { position: 0, receivedMs: rxMs }, false, `${vi}, trước cả lúc bên gửi ký.`, `${en}, before it was signed`);
+        this.reportLoss("event-redated", jws, hash, { position: 0, receivedMs: rxMs }, `${vi}, trước cả lúc bên gửi ký.`, `${en}, before it was signed`);
       } else this.add("event-resent", "warning", hash, `${vi}. Điều này chỉ đúng nếu nội dung được gửi hai lần.`, `${en}; correct only if it was sent twice`);
       return;
     }
     const loss = this.loss(hash, overtakenBy?.position ?? size + 1, rxMs);
     if (overtakenBy) Object.assign(loss, { overtakenMs: overtakenBy.rxMs, neededKeys: [this.events.get(hash).header.kid, `services/${overtakenBy.service}`] });
     if (isOwed || this.causes.find(loss)) {
-      const hasSameDecision = !logged || logged.code === null || this.wasRefusedAlike(hash, rxMs, logged);
-      this.reportLoss(logged ? "event-redated" : "event-dropped", jws, hash, loss, hasSameDecision, `${vi}.`, en);
+      this.reportLoss(logged ? "event-redated" : "event-dropped", jws, hash, loss, `${vi}.`, en);
     } else if (isOwed === false) this.add("event-not-logged", "warning", hash, `${vi}. Khi đó nội dung không tiếp nối số thứ tự của khóa ký.`, `${en}; it did not continue its key's chain`);
     else if (this.events.has(hash)) this.add("receipt-unproven", "inconclusive", hash, `${vi}. Bản sao chưa đến thời điểm đó; cần bản sao mới hơn.`, `${en}; the service has not reached it in this copy`);
     else this.add("receipt-unproven", "inconclusive", hash, `${vi}. Cần kèm theo nội dung đã ký của bên gửi.`, `${en}; add the signed event to the receipts`);
-  }
-
-  // Return whether a receipt for this same arrival shows the log's refusal, so that the later date did not cause it.
-  wasRefusedAlike(hash, rxMs, logged) {
-    return this.kept.receipts.some(({ payload }) => payload.hash === hash && payload.code === logged.code && Date.parse(payload.rx) === rxMs);
   }
 
   // Describe the loss of an event that belonged at `position`.
@@ -254,24 +209,24 @@ export class ReceiptReview {
     return { position: Math.min(position, logged?.position ?? position), seen: Math.max(earlier, own), receivedMs, resentMs: logged?.rxMs };
   }
 
-  // Return whether a lost event, or the one that its office entered in its place, does what it first did.
-  hasSameEffect(hash, loss, kept) {
-    const logged = this.logged.get(hash);
-    if (logged) return logged.code !== null || this.effects.isSame(hash, loss.receivedMs, kept);
-    const reentry = this.reentries.find(hash, loss);
-    return reentry !== null && this.effects.isSame(reentry.hash, loss.receivedMs, kept, { isReentered: true });
+  // Report that the log contradicts a receipt. A possible cause makes that inconclusive.
+  reportLoss(kind, receipt, hash, loss, vi, en) {
+    const cause = this.causes.find({ ...loss, receiptKey: receipt.header.kid });
+    this.add(kind, cause ? "inconclusive" : "failure", hash, vi, en, { receivedMs: loss.receivedMs, cause });
   }
 
-  // Report that the log contradicts a receipt. A possible cause makes that inconclusive, and only an unchanged effect lets it pass.
-  reportLoss(kind, receipt, hash, loss, hasSameDecision, vi, en) {
-    const cause = this.causes.find({ ...loss, receiptKey: receipt.header.kid });
-    const subject = (this.events.get(hash)?.payload ?? this.logged.get(hash)?.event)?.subject;
-    if (cause?.isRestore) this.repaired.set(`${subject} ${cause.en}`, { subject, cause });
-    if (cause?.isRestore && hasSameDecision && this.hasSameEffect(hash, loss, cause.kept)) {
-      const reentry = this.reentries.find(hash, loss);
-      const where = reentry ? { vi: ` (nhập lại ở mục số ${reentry.position})`, en: ` (entered again as entry ${reentry.position})` } : { vi: "", en: "" };
-      this.add("event-resent", "warning", hash, `${vi} Nội dung đã được gửi lại sau khi khôi phục sổ${where.vi}.`, `${en}; resent after a restore${where.en}`);
-    } else this.add(kind, cause ? "inconclusive" : "failure", hash, vi, en, { receivedMs: loss.receivedMs, cause });
+  // Return what could have caused a loss. What a restore has changed is a question for the judges, which only `thidua verify` has.
+  describeCause(cause, logged) {
+    if (!cause) return { vi: "", en: "" };
+    const why = { vi: ` Nguyên nhân có thể là ${cause.vi}.`, en: `; ${cause.en} could have caused this` };
+    if (!cause.isRestore) return why;
+    if (logged) {
+      why.vi += ` Nội dung này nay là mục số ${logged.position}.`;
+      why.en += `; it is now entry ${logged.position}`;
+    }
+    why.vi += " Cần chạy thidua verify để biết việc khôi phục có làm thay đổi kết quả hay không.";
+    why.en += "; only thidua verify can tell whether the restore changed a result";
+    return why;
   }
 
   add(kind, severity, hash, vi, en, { receivedMs, cause } = {}) {
@@ -280,7 +235,7 @@ export class ReceiptReview {
     const event = signed?.payload ?? logged?.event;
     const ms = receivedMs ?? Math.min(...(this.received.get(hash) ?? [logged?.rxMs ?? 0]));
     const what = event ? describeEvent(this.names, event, ms) : { vi: `Sự kiện ${hash} ngày ${formatDay(ms).vi}`, en: `The event ${hash} of ${formatDay(ms).en}` };
-    const why = cause ? { vi: ` Nguyên nhân có thể là ${cause.vi}.`, en: `; ${cause.en} could have caused this` } : { vi: "", en: "" };
+    const why = this.describeCause(cause, logged);
     const [findingVi, findingEn] = RECEIPT_SUMMARIES[kind] ?? (logged?.signedMs === 0 ? DISPUTED_REFUSAL : UNPROVEN);
     const summary = severity === "warning" ? undefined : { vi: `${what.vi} ${findingVi}.${why.vi}`, en: `${what.en} ${findingEn}${why.en}.` };
     const place = { position: logged?.position ?? null, subject: logged?.event.subject ?? event?.subject ?? null };

@@ -142,8 +142,8 @@ export class OperatorReview {
           kind: "restore",
           check: "V05",
           position,
-          vi: `Lúc ${formatTime(Math.max(rxMs, signedTime(event)))}, sổ được khôi phục về mục số ${data.position}; các nội dung đã nhận sau mục đó có thể bị mất.`,
-          en: `the log was restored to entry ${data.position}; later entries may have been lost`,
+          vi: `Lúc ${formatTime(Math.max(rxMs, signedTime(event)))}, sổ được khôi phục về mục số ${data.position}; các nội dung đã nhận sau mục đó có thể bị mất. Việc khắc phục chưa được xem xét ở đây; cần chạy thidua verify với biên nhận của mọi cơ quan.`,
+          en: `the log was restored to entry ${data.position}; later entries may have been lost; only thidua verify with all receipts examines the repair`,
         });
         break;
       case "clock-corrected":

@@ -37,24 +37,6 @@ export function describeEvent(names, { type, source, onbehalfof, kid }, ms) {
   return { vi: `${vi} của ${who} ngày ${day.vi}`, en: `${who}'s ${en} of ${day.en}` };
 }
 
-// Return the sentence that names two lost events whose order has, or may have, changed.
-export function describePair(names, { first, second, isReversed }) {
-  const [one, other] = [first, second].map((act) => {
-    const what = describeEvent(names, act, act.signedMs);
-    return { vi: `${what.vi} (mục số ${act.position})`, en: `${what.en} (entry ${act.position})` };
-  });
-  let vi = "được gửi lại sau khi khôi phục, nhưng các biên nhận chưa cho biết thứ tự ban đầu.";
-  let en = "came back after a restore, and the receipts do not show their first order.";
-  if (isReversed) {
-    vi = "được gửi lại sau khi khôi phục theo thứ tự ngược với ban đầu.";
-    en = "came back in the other order after a restore.";
-  }
-  return {
-    vi: `${one.vi} và ${other.vi} ${vi} Hãy xem thứ tự của hai mục này có làm thay đổi kết quả hay không.`,
-    en: `${one.en} and ${other.en} ${en} Check whether their order changes a result.`,
-  };
-}
-
 // Return the main reason why a log did not pass, or null if only a check's own message tells it. `entryAt` reads an entry.
 export async function summarise(checks, caveats, names, entryAt) {
   const fails = checks.some(({ verdict }) => verdict === "fails");

@@ -1,0 +1,226 @@
+"""
+The replay of the history that would have been: the backup's entries, the lost events at their first arrival, and the rest.
+
+The lost events' services record each derived event as soon as it is due. Afterwards they do so when the log's
+did, because a real service can be late, and then decides by a later state.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from thidua.audit._repair.citations import cited_position, translate
+from thidua.audit._repair.differences import (
+    DifferenceFoundError,
+    OtherTarget,
+    UnexplainedDecision,
+    find_other_decision,
+)
+from thidua.audit._repair.judges import Judges
+from thidua.audit._repair.log_tail import content_of, is_derived
+from thidua.audit._repair.results import Results
+from thidua.audit._spilling_fold import SWEEP_INTERVAL, SpillingFold
+from thidua.client.receipts import hash_in
+from thidua.clock import from_ms
+from thidua.contracts.units import EvidenceStoredV2, LogRestored
+from thidua.deciding.genesis import BY as GENESIS
+from thidua.deciding.log_index import judged_by, recorded_event
+from thidua.log.entry import read_entry
+from thidua.refusals import Code
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from thidua.audit._repair.differences import Difference
+    from thidua.audit._repair.log_tail import Logged, LogTail
+    from thidua.audit._repair.lost_events import Branch, FirstArrival
+    from thidua.audit._repair.reentries import Reentries
+    from thidua.contracts import Event
+    from thidua.deciding.state import Folded
+    from thidua.log.entry import Entry
+
+
+@dataclass(slots=True)
+class Replayed:
+    """
+    The outcome of a replay, which stops at its first ``difference``.
+
+    ``returned`` has the entry that stands for each lost event, by that event's hash. ``unfilled`` counts the
+    first positions for which there is neither a receipt nor a derived event.
+    """
+
+    difference: Difference | None = None
+    returned: dict[str, Logged] = field(default_factory=dict)
+    unfilled: int = 0
+
+
+class Replay:
+    """One replay of the lost *branches* and the log's *tail*, whose final states are *folds*."""
+
+    def __init__(
+        self,
+        branches: Sequence[Branch],
+        tail: LogTail,
+        folds: Mapping[str, Folded[Any]],
+        reentries: Reentries,
+    ) -> None:
+        self._branches = deque(branches)
+        self._first_branch = branches[0]
+        self._tail = tail
+        self._reentries = reentries
+        self._end = from_ms(max(tail.end_ms, *(one.rx_ms for one in branches[-1].arrivals)))
+        self._results = Results(tail, folds, self._end)
+        self._folds = {name: SpillingFold(fold.judge) for name, fold in folds.items()}
+        self._judges = Judges(self._folds, self._results.compare_derived)
+        self._outcome = Replayed()
+        self._new_hashes: dict[str, str] = {}
+        self._last_returned = 0
+        self._uploads = _list_uploads(tail)
+
+    def run(self) -> Replayed:
+        """Replay the history, and return the outcome."""
+        for position, raw in self._tail.tiles.entries(0, self._tail.kept):
+            entry = read_entry(position, raw)
+            self._sweep(entry)
+            if entry.is_recorded:
+                self._judges.apply(recorded_event(entry))
+        try:
+            for entry, event in self._tail.read():
+                while self._branches and self._branches[0].kept < entry.position:
+                    self._replay_branch(self._branches.popleft())
+                self._sweep(entry)
+                if event is not None:
+                    self._replay_entry(entry, event)
+            self._judges.run_until(self._end)
+            self._results.compare_end(self._judges)
+        except DifferenceFoundError as error:
+            self._outcome.difference = error.difference
+        return self._outcome
+
+    def _sweep(self, entry: Entry) -> None:
+        if entry.position % SWEEP_INTERVAL == 0:
+            for fold in self._folds.values():
+                fold.sweep(from_ms(entry.rx_ms))
+
+    def _replay_branch(self, branch: Branch) -> None:
+        filled = branch.kept
+        derived_before = self._judges.derived_count
+        first_hashes = {arrival.position: arrival.hash for arrival in branch.arrivals}
+        for arrival in branch.arrivals:
+            self._results.note_arrival(from_ms(arrival.rx_ms))
+            self._judges.run_until(from_ms(arrival.rx_ms))
+            filled += self._judges.derived_count - derived_before + 1
+            derived_before = self._judges.derived_count
+            if arrival.position is not None and arrival.position > filled:
+                self._outcome.unfilled += arrival.position - filled
+                filled = arrival.position
+            if arrival.event is not None and arrival.refusal != Code.DUPLICATE_ID:
+                self._replay_uploads(arrival)
+                position = self._locate_cited_entry(arrival.event, branch.kept, first_hashes)
+                self._replay_lost_event(arrival, arrival.event, position, branch)
+            self._judges.run_until(from_ms(arrival.rx_ms))
+
+    def _replay_uploads(self, arrival: FirstArrival) -> None:
+        """Store the files that a lost event cites. No office has a receipt for the door's record of an upload."""
+        if arrival.refusal is not None:
+            return
+        for sha256, upload in self._uploads:
+            if upload.hash in self._reentries.taken or sha256.encode() not in arrival.payload:
+                continue
+            event = self._tail.event_at(upload.position)
+            if event and self._decide(event._replace(rx=from_ms(arrival.rx_ms))) is None:
+                self._reentries.take(upload)
+
+    def _locate_cited_entry(
+        self, event: Event, kept: int, first_hashes: Mapping[int | None, str]
+    ) -> int | None:
+        """Return where the log has the entry whose position a lost event cites, if it cites one."""
+        cited = cited_position(event)
+        if cited is None or cited <= kept:
+            return cited
+        target = self._outcome.returned.get(first_hashes.get(cited, ""))
+        resent = self._tail.by_hash.get(event.hash)
+        if target is None or (resent is not None and target.position != cited):
+            raise DifferenceFoundError(OtherTarget(event, cited))
+        return target.position
+
+    def _replay_lost_event(
+        self, arrival: FirstArrival, event: Event, cited: int | None, branch: Branch
+    ) -> None:
+        event, payload = translate(event, arrival.payload, self._new_hashes, cited)
+        logged = self._tail.by_hash.get(arrival.hash)
+        refusal, standing = self._decide_with_reentry(event, content_of(payload), logged)
+        # A later branch did not see the events that the first one lost.
+        is_known = arrival.position is not None and branch is self._first_branch
+        if is_known and refusal != arrival.refusal:
+            raise DifferenceFoundError(UnexplainedDecision(event, arrival.refusal, refusal))
+        _compare_decision(event, refusal, standing)
+        if standing is not None:
+            self._outcome.returned[arrival.hash] = standing
+            self._note_returned(standing)
+
+    def _replay_entry(self, entry: Entry, event: Event) -> None:
+        if entry.position <= self._last_returned:
+            self._results.note_arrival(event.rx)
+        if entry.by == GENESIS or (entry.is_recorded and isinstance(event.data, LogRestored)):
+            self._judges.apply(event)
+            return
+        if is_derived(entry, event):
+            self._judges.wake(judged_by(entry), event.subject, event.rx)
+            return
+        if entry.is_recorded:
+            self._results.note_logged(event)
+        logged = self._tail.by_hash[hash_in(entry)]
+        if logged.hash in self._reentries.taken or logged.refusal == Code.DUPLICATE_ID:
+            return
+        refusal, standing = self._decide_with_reentry(event, logged.content, logged)
+        _compare_decision(event, refusal, standing)
+        if standing is not None and standing is not logged:
+            self._results.note_arrival(event.rx)
+            self._note_returned(standing)
+
+    def _decide_with_reentry(
+        self, event: Event, content: bytes, logged: Logged | None
+    ) -> tuple[str | None, Logged | None]:
+        """
+        Judge an event whose own entry is *logged*. Return its refusal, and the entry that stands for it.
+
+        If the log lacks or refused an event that the replay records, its office may have entered it again.
+        """
+        reentry = None
+        if logged is None or logged.refusal is not None:
+            reentry = self._reentries.find(content, event.rx, logged)
+        if reentry is None:
+            return self._decide(event), logged
+        # Later events, and the states, then know it by the same hash in both histories.
+        if (refusal := self._decide(event._replace(hash=reentry.hash))) is not None:
+            return refusal, logged
+        self._reentries.take(reentry)
+        self._new_hashes[event.hash] = reentry.hash
+        return None, reentry
+
+    def _decide(self, event: Event) -> str | None:
+        refusal = self._judges.decide(event)
+        if refusal is None:
+            self._results.note_replayed(event)
+        return refusal
+
+    def _note_returned(self, standing: Logged) -> None:
+        self._last_returned = max(self._last_returned, standing.position)
+
+
+def _compare_decision(event: Event, refusal: str | None, logged: Logged | None) -> None:
+    if difference := find_other_decision(event, refusal, logged):
+        raise DifferenceFoundError(difference)
+
+
+def _list_uploads(tail: LogTail) -> list[tuple[str, Logged]]:
+    uploads = []
+    for logged in tail.by_hash.values():
+        if logged.word == EvidenceStoredV2.word() and logged.refusal is None:
+            event = tail.event_at(logged.position)
+            if event is not None and isinstance(event.data, EvidenceStoredV2):
+                uploads.append((event.data.evidence.sha256, logged))
+    return uploads
