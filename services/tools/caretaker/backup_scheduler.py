@@ -114,7 +114,9 @@ class BackupScheduler:
             return None
         name = BackupName.parse(marker.folder)
         is_own = name is not None and name.series == schedule.series
-        return marker if is_own and (folder / marker.folder).is_dir() else None
+        if is_own and (folder / marker.folder).is_dir():
+            return marker
+        return None
 
     def read_latest_extra(self, schedule: Schedule) -> BackupMarker | None:
         """Return the marker of the extra backup that was made last, if it still exists."""

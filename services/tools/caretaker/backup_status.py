@@ -48,6 +48,9 @@ def report_backups(scheduler: BackupScheduler, now: datetime) -> BackupReport:
         return BackupReport()
     settings = scheduler.settings
     folder = settings.backup_dir
+    gaps = None
+    if folder is not None:
+        gaps = read_record(EvidenceGaps, folder / EVIDENCE_FILE, schedule.log)
     report = assess_backups(
         schedule,
         scheduler.read_latest(schedule),
@@ -55,16 +58,18 @@ def report_backups(scheduler: BackupScheduler, now: datetime) -> BackupReport:
         settings.key_digests,
         settings.interval,
         now,
-        read_record(EvidenceGaps, folder / EVIDENCE_FILE, schedule.log) if folder else None,
+        gaps,
         folder=folder,
         is_folder_elsewhere=is_confirmed(settings.home),
         installation=Installation.from_environment(scheduler.runner.environment),
     )
     if not schedule.extra_tasks:
         return report
-    latest = scheduler.read_latest_extra(schedule)
+    latest = None
+    if marker := scheduler.read_latest_extra(schedule):
+        latest = marker.folder
     extra = ExtraBackups(
-        latest=None if latest is None else latest.folder,
+        latest=latest,
         delay_seconds=round(settings.backup_extra_minutes * 60),
         duration_seconds=round(last_duration(schedule).total_seconds()),
         pause_seconds=round(pause_after_backup(schedule).total_seconds()),

@@ -45,4 +45,7 @@ def _list_copies(
         tasks += ["backup", "extra-backup"]
     for task, state in schedule.all_tasks.items():
         if task in tasks and state.saved is not None:
-            yield _Copy(state.saved, None if state.contents is None else state.contents.end)
+            end = None
+            if state.contents is not None:
+                end = state.contents.end
+            yield _Copy(state.saved, end)

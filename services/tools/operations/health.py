@@ -311,6 +311,11 @@ def assess_health(
         *_scheduled_backup_problems(now.caretaker),
         *_backup_problems(now),
     )
+    extra_backups = None
+    uncopied = None
+    if now.caretaker is not None:
+        extra_backups = now.caretaker.backups.extra
+        uncopied = now.caretaker.uncopied
     scheduled = None if now.backup_asked or now.caretaker is None else now.caretaker.backups
     return HealthReport(
         processes=processes,
@@ -334,8 +339,8 @@ def assess_health(
         never_backed_up=scheduled is not None
         and scheduled.latest is None
         and STATE_UNKNOWN not in scheduled.problems,
-        extra_backups=None if now.caretaker is None else now.caretaker.backups.extra,
-        uncopied=None if now.caretaker is None else now.caretaker.uncopied,
+        extra_backups=extra_backups,
+        uncopied=uncopied,
         commit_point=commit_point,
         problems=problems,
         warnings=tuple(_warnings(now, commit_point)),

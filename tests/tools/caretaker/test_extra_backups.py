@@ -227,7 +227,9 @@ async def test_for_five_weeks_extra_backups_change_neither_retention_nor_erasure
     for day in range(35):
         for machine in (with_extras, without):
             machine.now = night + timedelta(days=day)
-            machine.failing = {"backup"} if 14 <= day < 23 else set()
+            machine.failing = set()
+            if 14 <= day < 23:
+                machine.failing = {"backup"}
             await machine.tasks_after()
             if day % 3 == 0 and not 16 <= day < 23:
                 machine.personal_data = str(day).encode()
@@ -240,7 +242,9 @@ async def test_for_five_weeks_extra_backups_change_neither_retention_nor_erasure
         assert len(extras) <= KEPT_EXTRAS
         for name in extras:
             content = (with_extras.folder / str(name) / "personal").read_bytes()
-            days = 6 if with_extras.failing else 0
+            days = 0
+            if with_extras.failing:
+                days = 6
             assert content == b"nobody" or day - int(content) <= days
         if not with_extras.failing:
             assert backups.names() == with_extras.backups.names()

@@ -113,7 +113,9 @@ def run(release, *arguments, **environment):
 def test_a_report_and_its_file_are_restored_from_the_bucket_and_the_keys_alone(
     tmp_path, bucket_url, version
 ):
-    release = THIS_RELEASE if version == "now" else Baseline(tmp_path / "release", version)
+    release = THIS_RELEASE
+    if version != "now":
+        release = Baseline(tmp_path / "release", version)
     content = pdf(100_000)
     keys = tmp_path / "keys"
     bucket = BackupBucket(BucketAddress.parse(bucket_url, "URL"))
