@@ -85,22 +85,22 @@ def test_the_end_of_a_key_explains_a_loss_only_before_its_service_moved_on(
 @pytest.mark.parametrize(
     ("resent", "kept", "code"),
     [
-        ("10-30 23:00", "backup", 0),
-        ("11-06 09:00", "backup", 9),
-        ("10-30 23:00", 1, 9),
-        ("10-30 23:00", None, 4),
-        ("11-06 09:00", None, 4),
-        ("11-06 09:00", 10**9, 4),
+        ("11-01 23:00", "backup", 0),
+        ("11-06 08:00", "backup", 9),
+        ("11-01 23:00", 1, 9),
+        ("11-01 23:00", None, 4),
+        ("11-06 08:00", None, 4),
+        ("11-06 08:00", 10**9, 4),
     ],
 )
 def test_a_delay_passes_only_if_a_restore_could_cause_it_and_it_costs_no_day(
     year, verdict, resent, kept, code
 ):
-    report = year.last("report-submitted", "CBG")
+    report = year.last("report-submitted", "SLA")
     operator = Operator(year, report.size)
     operator.acknowledge(report.jws, report.arrival)
     operator.record(report.jws, at(resent))
-    play(operator, "10-31 00:00", "11-14 00:00", keeps_receipts=True, not_before=at(resent))
+    play(operator, "11-01 19:00:01", "11-14 00:00", keeps_receipts=True, not_before=at(resent))
     position = {"backup": report.size, None: len(operator.raw)}.get(kept, kept)
     data = {"position": position, "reason": "Đĩa hỏng"}
     operator.administer("log-restored.v1", data, at("12-20 09:00"))
