@@ -9,8 +9,10 @@ from typing import Final
 
 from services.reporting.fingerprint import projection_versions
 from thidua.tlog import prints
+from thidua.tlog._release_ranges import LAST_RELEASES, last_releases
 
 RELEASES_FILE: Final = Path(prints.__file__).with_name(prints.RELEASES)
+LAST_RELEASES_FILE: Final = RELEASES_FILE.with_name(LAST_RELEASES)
 
 
 def release_versions_json(release: str) -> str:
@@ -31,5 +33,17 @@ def release_versions_json(release: str) -> str:
     return json.dumps(listed, indent=1) + "\n"
 
 
+def last_releases_json(release: str) -> str:
+    """Return the JSON text of the ranges of releases, with *release* at the end of one if it changes no read model."""
+    ranges = dict(last_releases())
+    for name, release_versions in prints.releases().items():
+        is_successor = name != release and ".dev" not in f"{name} {release}"
+        if is_successor and release_versions == projection_versions():
+            ranges[name] = release
+    return json.dumps(ranges, indent=1) + "\n"
+
+
 if __name__ == "__main__":
-    RELEASES_FILE.write_text(release_versions_json(version("thidua-services")), encoding="utf-8")
+    this_release = version("thidua-services")
+    LAST_RELEASES_FILE.write_text(last_releases_json(this_release), encoding="utf-8")
+    RELEASES_FILE.write_text(release_versions_json(this_release), encoding="utf-8")

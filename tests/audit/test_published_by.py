@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.fingerprint import projection_versions
+from thidua.audit._verdict import verdict_paragraphs
 from thidua.audit.checks import Verdict
 from thidua.tlog import prints
 from thidua.tlog.prints import releases
@@ -71,3 +72,11 @@ def test_where_every_read_model_changed_since_nothing_is_said_to_hold(
     verdict, told = v15(copy)
     assert verdict is Verdict.NOTHING
     assert told.startswith("published by release 0.0.9; 0 read models agree")
+
+
+def test_an_unknown_read_model_is_met_with_the_advice_to_upgrade(copy: Copy) -> None:
+    versions = {**projection_versions(), "later-model": OTHER}
+    copy.publish({**copy.published(), "later-model": "0" * 64}, copy.size, versions)
+    verified = copy.verify()
+    assert (verified.holds, verified.fails) == (False, False)
+    assert "Install a newer release" in verdict_paragraphs(verified)[0]

@@ -11,9 +11,10 @@ from typing import Any
 import pytest
 
 from services.reporting.fingerprint import projection_versions
-from services.reporting.releases import RELEASES_FILE, release_versions_json
+from services.reporting.releases import RELEASES_FILE, last_releases_json, release_versions_json
 from tests.released.frozen import listed_name
-from tests.released.opened import unpacked
+from tests.released.opened import FROZEN, unpacked
+from thidua.tlog._release_ranges import last_releases
 from thidua.tlog.policy import read_policy
 from thidua.tlog.prints import FOLDER, read_prints, releases
 
@@ -73,11 +74,13 @@ def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
     }
     if eligibility is not None:
         unlike["eligibility"] = eligibility
-    told = "; ".join(f"{name}: {unlike[name].format(listed)}" for name in sorted(unlike)) or "–"
+    last = [name for name in FROZEN if listed_name(name) == listed][-1]
+    told = "; ".join(f"{name}: {unlike[name].format(last)}" for name in sorted(unlike)) or "–"
     agree = len(published) - len(unlike)
     code, found = verified_by(change, folder)
     assert (code, found["verdict"], found["count"]) == (0, "holds", agree)
-    said = f"published by release {listed}; {agree} read models agree; not compared: {told}"
+    named = " to ".join(dict.fromkeys((listed, last)))
+    said = f"published by release {named}; {agree} read models agree; not compared: {told}"
     assert found["en"] == said
 
 
@@ -85,6 +88,17 @@ def test_a_meaning_that_changed_under_the_same_version_is_found(folder: Path) ->
     code, found = verified_by("meaning-changed-unsaid", folder)
     assert (code, found["verdict"]) == (4, "fails")
     assert found["en"].endswith("eligibility")
+
+
+def test_releases_with_equal_read_models_form_a_range() -> None:
+    ranges = {listed_name(name): name for name in FROZEN}
+    assert last_releases() == {first: last for first, last in ranges.items() if first != last}
+
+
+def test_a_release_that_changes_no_read_model_extends_a_range(monkeypatch) -> None:
+    monkeypatch.setattr("thidua.tlog.prints.releases", lambda: {"8.0.0": projection_versions()})
+    assert json.loads(last_releases_json("9.0.0.dev0")) == last_releases()
+    assert json.loads(last_releases_json("9.0.0")) == last_releases() | {"8.0.0": "9.0.0"}
 
 
 def test_the_list_of_releases_has_todays_read_models() -> None:

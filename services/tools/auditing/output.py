@@ -13,6 +13,7 @@ from thidua._language import both, concat, join
 from thidua.audit._caveats import Severity
 from thidua.clock import LOCAL, parse_instant
 from thidua.text import display_date
+from thidua.tlog._release_ranges import UPGRADE_ADVICE, name_release_range
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -61,13 +62,15 @@ def format_fingerprints(
             "They differ from the published ones.",
             en_alone="FAILED: the figures differ from the published fingerprints (✗).",
         )
-    elif compared.unlike and release is not None:
+    elif compared.unlike and (named := name_release_range(release)) is not None:
         verdict = both(
-            f"Do bản phát hành {release} công bố; không so (?):",
-            f"Published by release {release}; not compared:",
+            f"Do bản phát hành {named.vi} công bố; không so (?):",
+            f"Published by release {named.en}; not compared:",
         )
     elif compared.unlike:
-        verdict = both("CHƯA SO ĐƯỢC HẾT (?):", "Not all could be compared:")
+        verdict = concat(
+            UPGRADE_ADVICE, " ", both("CHƯA SO ĐƯỢC HẾT (?):", "Not all could be compared:")
+        )
     else:
         verdict = both(
             "ĐÚNG: bằng các mã băm đã công bố.",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -148,7 +147,7 @@ def _verify_ballot(exported: Exported, jobs: int) -> None:
     raw = exported.bel
     useful_jobs = jobs_for(raw.count(b'"type":"Ballot"'))
     try:
-        verified = verify_archive(raw, jobs=min(jobs or os.cpu_count() or 1, useful_jobs))
+        verified = verify_archive(raw, jobs=min(jobs or useful_jobs, useful_jobs))
     except BallotFaultError as error:
         raise BallotFaultError(f"{path}/{error.path}", error.expected, error.given) from None
     comparisons = {

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import gc
-import os
-import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, as_completed
 from contextlib import contextmanager
@@ -15,8 +13,9 @@ from typing import TYPE_CHECKING, Any, Final
 from thidua._honours.frozen import FrozenSheet
 from thidua._language import both, concat, english, message_of
 from thidua._os_errors import os_reason
-from thidua._worker_pools import reporting_lost_workers
+from thidua._worker_pools import reporting_lost_workers, usable_cores
 from thidua.audit import workers as parts
+from thidua.audit._caveats import Caveat, Severity
 from thidua.audit._honours import check_workbooks
 from thidua.audit._paper_review import PaperCheck, check_texts
 from thidua.audit._receipt_review import unused_file_caveats
@@ -33,6 +32,7 @@ from thidua.audit.workers import Held, WorkerFindings
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import ThiduaError
 from thidua.text_files import as_utf8
+from thidua.tlog._release_ranges import UPGRADE_ADVICE, name_release_range
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNote, KeptNotes
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
@@ -41,7 +41,6 @@ from thidua.tlog.prints import FOLDER, PublishedPrints, compare, read_prints
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH, TileFolder, read_inside
 
 if TYPE_CHECKING:
-    from thidua.audit._caveats import Caveat
     from thidua.audit._coverage import OfficeCoverage
     from thidua.audit._inspection import Inspecting, Step, Year
     from thidua.audit.registered_keys import KeyLine
@@ -403,7 +402,9 @@ def _run_workers(
     folder, size = task.folder, checkpoint.size
     until = None if unknown is None else unknown.position - 1
     # Starting a process takes longer than verifying a small log.
-    jobs = task.jobs or (1 if size <= SHARE else _usable_cores())
+    jobs = task.jobs or 1
+    if not task.jobs and size > SHARE:
+        jobs = usable_cores()
     counts: dict[str, int] = {}
     futures: dict[Future[Parts], str | None] = {}
     done = Done.at(task.resume, checkpoint)
@@ -434,13 +435,6 @@ def _run_workers(
             progress(number, len(futures))
     hold_secret_ballots(ballot_entries.result(), findings, task.jobs)
     return counts
-
-
-def _usable_cores() -> int:
-    """Return the number of cores that this process may use, which can be fewer than the machine has."""
-    if sys.platform == "linux":
-        return len(os.sched_getaffinity(0))
-    return os.cpu_count() or 1
 
 
 def _jobs_reading_log_in_order(
@@ -545,7 +539,8 @@ def _compare_fingerprints(
     part: WorkerFindings, published: PublishedPrints, findings: Findings
 ) -> None:
     compared = compare(published, part.prints, part.versions)
-    count, release = len(compared.equal), published.release
+    count = len(compared.equal)
+    release = name_release_range(published.release)
     # An archive may be older than this release, or this release older than the archive.
     vi = "; ".join(f"{name}: {why.vi}" for name, why in compared.unlike.items())
     en = "; ".join(f"{name}: {why.en}" for name, why in compared.unlike.items())
@@ -561,16 +556,25 @@ def _compare_fingerprints(
         )
         findings.fails("V15", None, what)
     elif compared.unlike and release is None:
-        findings.not_checked(
-            "V15",
-            f"không bản phát hành nào đã biết công bố như vậy; {count} bảng số liệu khớp; không so được: {vi}",
-            f"published by no release known here; {count} read models agree; could not be compared: {en}",
+        vi = f"không bản phát hành nào đã biết công bố như vậy; {count} bảng số liệu khớp; không so được: {vi}; hãy cài bản mới hơn"
+        en = f"published by no release known here; {count} read models agree; could not be compared: {en}; install a newer release"
+        findings.add_caveat(
+            Caveat(
+                "unknown-read-model",
+                "V15",
+                None,
+                vi,
+                en,
+                (),
+                Severity.INCONCLUSIVE,
+                summary=UPGRADE_ADVICE,
+            )
         )
     elif release is None or published.versions == part.versions:
         findings.holds("V15", count)
     else:
-        vi = f"do bản phát hành {release} công bố; {count} bảng số liệu khớp; không so: {vi or '–'}"
-        en = f"published by release {release}; {count} read models agree; not compared: {en or '–'}"
+        vi = f"do bản phát hành {release.vi} công bố; {count} bảng số liệu khớp; không so: {vi or '–'}"
+        en = f"published by release {release.en}; {count} read models agree; not compared: {en or '–'}"
         if count:
             findings.holds("V15", count, vi, en)
         else:

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 from thidua._language import both, message_of
+from thidua._worker_pools import limit_workers
 from thidua.audit._caveats import Caveat
 from thidua.audit._coverage import OfficeCoverage
 from thidua.audit._paper_review import PaperCheck
@@ -73,7 +74,7 @@ def workers(jobs: int) -> Executor:
     # other threads.
     can_fork = sys.platform == "linux" and threading.active_count() == 1
     context = multiprocessing.get_context("fork" if can_fork else "spawn")
-    return ProcessPoolExecutor(jobs, mp_context=context)
+    return ProcessPoolExecutor(limit_workers(jobs), mp_context=context)
 
 
 @dataclass(slots=True)

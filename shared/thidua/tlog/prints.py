@@ -17,6 +17,7 @@ from importlib.resources import files
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua._language import Bilingual
+from thidua.tlog._release_ranges import last_releases
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import read_note
 
@@ -175,18 +176,19 @@ def _reason_model_is_not_comparable(
     release: str | None, published_version: str | None, local_version: str | None
 ) -> Bilingual:
     """Return the reason why a published read model cannot be compared with the one that this software release builds."""
-    if local_version is None:
-        if release is None:
-            return Bilingual("chỉ bản công bố có", "published only")
-        return Bilingual(f"không còn từ sau bản {release}", f"gone since release {release}")
     if release is None:
+        if local_version is None:
+            return Bilingual("chỉ bản công bố có", "published only")
         return Bilingual(
             f"công bố theo bản {published_version}, ở đây là bản {local_version}",
             f"published as version {published_version}, here it is {local_version}",
         )
+    last = last_releases().get(release, release)
+    if local_version is None:
+        return Bilingual(f"không còn từ sau bản {last}", f"gone since release {last}")
     return Bilingual(
-        f"cột hoặc ý nghĩa đã đổi từ sau bản {release}",
-        f"columns or meaning changed since release {release}",
+        f"cột hoặc ý nghĩa đã đổi từ sau bản {last}",
+        f"columns or meaning changed since release {last}",
     )
 
 

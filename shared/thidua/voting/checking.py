@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import multiprocessing
-import os
 from concurrent.futures import ProcessPoolExecutor
 from typing import TYPE_CHECKING, Final
 
-from thidua._worker_pools import reporting_lost_workers
+from thidua._worker_pools import limit_workers, reporting_lost_workers, usable_cores
 from thidua.voting.ballots import Ballot, check_ballot, read_ballot
 from thidua.voting.election import read_election
 from thidua.voting.faults import BallotFaultError
@@ -21,7 +20,7 @@ _MIN_BALLOTS_PER_PROCESS: Final = 32
 
 def jobs_for(ballots: int) -> int:
     """Return how many processes to start on this machine to verify a given number of encrypted votes."""
-    return max(1, min(os.cpu_count() or 1, ballots // _MIN_BALLOTS_PER_PROCESS))
+    return max(1, min(usable_cores(), ballots // _MIN_BALLOTS_PER_PROCESS))
 
 
 def check_ballots(election_text: str, texts: Sequence[str], jobs: int) -> dict[str, Ballot]:
@@ -32,7 +31,10 @@ def check_ballots(election_text: str, texts: Sequence[str], jobs: int) -> dict[s
     """
     batches = [texts[offset::jobs] for offset in range(jobs)]
     context = multiprocessing.get_context("spawn")
-    with reporting_lost_workers(), ProcessPoolExecutor(jobs, mp_context=context) as pool:
+    with (
+        reporting_lost_workers(),
+        ProcessPoolExecutor(limit_workers(jobs), mp_context=context) as pool,
+    ):
         results = list(pool.map(_valid_ballots, [election_text] * jobs, batches))
     return {ballot.text: ballot for batch in results for ballot in batch}
 
