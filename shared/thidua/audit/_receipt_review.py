@@ -259,6 +259,7 @@ class ReceiptReview:
         for loss in self._restored:
             name = loss.shown.hash
             if repair.passes:
+                self.passed += 1
                 self._report_resent(loss, repair.returned.get(name))
             else:
                 self._report_unresolved(loss, repair.returned.get(name) or self._logged.get(name))

@@ -1,0 +1,265 @@
+"""What the replay of a repair finds, what it asks for, and what it leaves undecided."""
+
+import dataclasses
+import importlib
+import pkgutil
+from datetime import timedelta
+from random import Random
+
+import pytest
+
+import services
+from services.tools.scenarios.sandbox import JUDGES
+from tests.audit.administration import AUTHORITY, Office, new_key
+from tests.audit.attacks import declare_restore
+from tests.audit.both_verifiers import auditing_repairs
+from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, at, payload
+from tests.audit.resending import before, play, publish, restore_to_before
+from tests.tools.serve.running import succeeded, thidua
+from thidua._language import Language, in_language
+from thidua.audit._repair.comparison import EXEMPT
+from thidua.audit._review import PublisherEvidence
+from thidua.audit._verdict import format_verdict
+from thidua.audit.verifying import Task, verify
+from thidua.client._receipt_files import KeptReceipts
+from thidua.client.door_client import Publisher
+from thidua.tlog.policy import write_policy
+
+pytestmark = pytest.mark.foreign
+
+
+@pytest.fixture(scope="module")
+def year(tmp_path_factory):
+    return HonestYear(tmp_path_factory.mktemp("year"), end=at("12-17 00:00"))
+
+
+@pytest.fixture(scope="module")
+def audit(tmp_path_factory):
+    with auditing_repairs(tmp_path_factory.mktemp("archive")) as audit:
+        yield audit
+
+
+def report(operator, unit, time, **fields):
+    data = {"unit": unit, "kind": "half-year", "summary": "Báo cáo", **fields}
+    return publish(operator, unit, "units.report-submitted.v1", data, time)
+
+
+def add_authoritys_desk(operator, time):
+    """Return a second key of the authority. The root key cannot resend, because it signs the restore."""
+    kid = f"{AUTHORITY}/desk"
+    key, fields = new_key(kid)
+    source = f"/authorities/{AUTHORITY}"
+    operator.administer("key-registered.v1", {"kid": kid, "owner": source, **fields}, at(time))
+    return Publisher(ORIGIN, source, kid, key)
+
+
+def administer(operator, kind, data, time, signer=None):
+    """Have a registry event recorded, and keep its receipt."""
+    signer = signer or operator.publisher(AUTHORITY)
+    jws = signer.sign(f"thidua.units.{kind}.v1", AUTHORITY, data, time=at(time))
+    operator.record(jws, at(time))
+    assert operator.entry(jws).is_recorded, operator.entry(jws).refused
+    return jws
+
+
+def resend(operator, events, time):
+    for second, jws in enumerate(events):
+        operator.record(jws, at(time) + timedelta(seconds=second))
+
+
+def two_swapped_reports(year):
+    """Return a log that lost two units' reports and got them back in the other order, and each unit's receipts."""
+    operator = before(year, "04-01 00:00")
+    lost = [report(operator, "LCA", "04-01 09:00"), report(operator, "HGI", "04-01 10:00")]
+    restore_to_before(operator, lost[0], "04-01 11:00")
+    resend(operator, lost[::-1], "04-01 12:00")
+    return operator, {"LCA": operator.kept[:2], "HGI": operator.kept[2:4]}
+
+
+@pytest.mark.parametrize(("completed", "code"), [("12-17 14:00", 0), ("12-18 14:00", 9)])
+def test_a_returned_dossiers_moved_last_day_must_not_decide_its_completion(
+    year, audit, completed, code
+):
+    operator = before(year, "12-10 02:00")
+    [returned] = play(operator, "12-10 02:00", "12-10 20:00", keeps_receipts=True)
+    restore_to_before(operator, returned, "12-11 07:00")
+    operator.record(returned, at("12-11 08:00"))
+    completion = payload(year.last("dossier-completed", "LSN").jws)["data"]
+    publish(operator, "LSN", "ballots.dossier-completed.v1", completion, completed)
+
+    found = audit(operator)
+
+    assert found.code == code
+    assert ("would have been refused (DEADLINE_PASSED)" in found.text) == (code == 9)
+
+
+def test_a_key_whose_revocation_was_lost_must_not_publish_meanwhile(year, audit):
+    operator = before(year, "04-01 00:00")
+    revocation = {"kid": "HGI/1", "reason": "Lộ khóa"}
+    lost = administer(operator, "key-revoked", revocation, "04-01 09:00")
+    restore_to_before(operator, lost, "04-02 07:00")
+    report(operator, "HGI", "04-02 07:30")
+    administer(operator, "key-revoked", revocation, "04-02 08:00")
+
+    code, kind, text = audit(operator)
+
+    assert (code, kind) == (9, "repair-differs")
+    assert "Hà Giang" in text
+    assert "but the log has it as recorded" in text
+
+
+def test_a_unit_that_resent_too_early_passes_by_entering_its_signature_again(year, audit):
+    operator = before(year, "03-20 08:30")
+    draft, signature = play(operator, "03-20 08:30", "03-20 09:01", keeps_receipts=True)
+    restore_to_before(operator, draft, "03-20 10:00")
+    resend(operator, [signature, draft], "03-20 10:10")
+    assert operator.entry(signature).refused["code"] == "PLEDGE_NOT_OPEN"
+    assert audit(operator).code == 9
+
+    publish(operator, "LCA", "pledges.pledge-signed.v1", payload(signature)["data"], "03-20 11:00")
+
+    assert audit(operator)[:2] == (0, "repair-replayed")
+
+
+def test_a_lost_upload_and_a_moved_date_are_named_in_the_warning(year, audit):
+    operator = before(year, "04-01 00:00")
+    size = len(operator.raw)
+    evidence = {"sha256": "ab" * 32, "bytes": 5, "name": "bao-cao.pdf"}
+    door = Office(operator, Random(1), at("04-01 08:59"), "LCA", "units").signer("door")
+    stored = {"unit": "LCA", "evidence": evidence}
+    upload = door.sign("thidua.units.evidence-stored.v2", CYCLE, stored, time=at("04-01 08:59"))
+    assert operator.send(upload, arrival=at("04-01 08:59")).outcome == "recorded"
+    lost = report(operator, "LCA", "04-01 09:00", evidence=[evidence])
+    operator.roll_back(operator.raw[:size])
+    declare_restore(operator, at("04-02 07:00"))
+    operator.record(lost, at("04-02 08:00"))
+
+    code, kind, text = audit(operator)
+
+    assert (code, kind) == (0, "repair-replayed")
+    assert "No receipt was given for 1 of the lost entries" in text
+    assert "of 1 April 2020 now counts from 2 April 2020" in text
+    assert "Keep the receipts" in text
+
+
+@pytest.mark.parametrize(
+    ("order", "is_entered_again", "code"), [(1, False, 0), (-1, False, 9), (-1, True, 0)]
+)
+def test_a_withholding_must_name_the_same_event_as_before(
+    year, audit, order, is_entered_again, code
+):
+    operator = before(year, "04-01 00:00")
+    desk = add_authoritys_desk(operator, "04-01 08:00")
+    # The entry that announces the restore moves the resent events by one.
+    lost = [
+        report(operator, unit, f"04-01 09:0{minute}")
+        for minute, unit in enumerate(["LCA", "HGI", "LSN", "CBG"])
+    ]
+    target = lost[1]
+    data = {"position": operator.entry(target).position, "reason": "Có họ tên"}
+    withholding = administer(operator, "text-withheld", data, "04-01 10:00", desk)
+    restore_to_before(operator, lost[0], "04-01 11:00")
+    resend(operator, [target, lost[0], *lost[2:]][::order], "04-01 12:00")
+    if is_entered_again:
+        data["position"] = operator.entry(target).position
+        administer(operator, "text-withheld", data, "04-01 13:00")
+    else:
+        operator.record(withholding, at("04-01 13:00"))
+
+    found = audit(operator)
+
+    assert found.code == code
+    assert ("check which text is withheld" in found.text) == (code == 9)
+
+
+@pytest.mark.parametrize(("returning", "code"), [(2, 0), (1, 9)])
+def test_a_second_restore_that_loses_the_repair_needs_each_event_once_more(
+    year, audit, returning, code
+):
+    operator = before(year, "04-01 00:00")
+    size = len(operator.raw)
+    first = report(operator, "LCA", "04-01 09:00")
+    restore_to_before(operator, first, "04-01 10:00")
+    operator.record(first, at("04-01 10:30"))
+    second = report(operator, "HGI", "04-01 11:00")
+    operator.roll_back(operator.raw[:size])
+    declare_restore(operator, at("04-01 12:00"))
+    resend(operator, [second, first][:returning], "04-01 13:00")
+
+    assert audit(operator).code == code
+
+
+def test_a_repair_during_a_clock_correction_is_not_replayed(year, audit):
+    operator = before(year, "04-01 00:00")
+    lost = report(operator, "LCA", "04-01 09:00")
+    restore_to_before(operator, lost, "04-01 10:00")
+    Office(operator, Random(1), at("04-01 11:00"), "LCA", "units").correct_clock(at("04-01 11:00"))
+    operator.record(lost, at("04-01 12:00"))
+
+    code, kind, text = audit(operator)
+
+    assert (code, kind) == (9, "repair-not-replayed")
+    assert "clock was set back" in text
+
+
+def test_without_a_receipt_of_a_loss_the_first_line_says_that_nothing_was_examined(year, tmp_path):
+    operator, _ = two_swapped_reports(year)
+
+    verified = operator.audit(operator.seal(tmp_path))
+
+    assert not verified.fails
+    assert "That repair was NOT examined" in in_language(format_verdict(verified), Language.EN)
+
+
+def test_the_library_without_judges_names_the_new_position_and_the_command(year, tmp_path):
+    operator, _ = two_swapped_reports(year)
+    receipts = KeptReceipts()
+    for line in operator.kept[:4]:
+        receipts.add(line.encode())
+    archive = operator.seal(tmp_path)
+
+    def findings(judges):
+        task = Task(archive, operator.policy, judges, evidence=PublisherEvidence(receipts))
+        return [one for one in verify(task).caveats if one.check == "V18"]
+
+    assert {one.severity.value for one in findings(JUDGES)} == {"warning"}
+    undecided = findings(())
+    assert {one.severity.value for one in undecided} == {"inconclusive"}
+    assert all("thidua verify with thidua-services" in one.en for one in undecided)
+    assert any(f"it is now entry {len(operator.raw)}" in one.en for one in undecided)
+
+
+@pytest.mark.parametrize("office", ["LCA", "HGI"])
+def test_receipt_check_does_not_ask_one_office_for_anothers_receipts(year, tmp_path, office):
+    operator, receipts = two_swapped_reports(year)
+    archive = operator.seal(tmp_path / "archive")
+    (tmp_path / "policy.txt").write_text(write_policy(operator.policy))
+    (tmp_path / "own.jws").write_text("\n".join(receipts[office]))
+    arguments = [tmp_path / "own.jws", "--archive", archive, "--policy", tmp_path / "policy.txt"]
+
+    succeeded(thidua("receipt", "check", *arguments))
+
+    kinds = {one.kind for one in operator.audit(archive, receipts[office]).caveats}
+    assert "receipts-needed" in kinds
+
+
+def fields_of_state_and_event_classes():
+    names = []
+    for package in ("thidua.contracts", "thidua.deciding", services.__name__):
+        path = importlib.import_module(package).__path__
+        names += [module.name for module in pkgutil.walk_packages(path, f"{package}.")]
+    for name in names:
+        if name.startswith("thidua") or ".domain." in name:
+            for value in vars(importlib.import_module(name)).values():
+                if isinstance(value, type):
+                    yield from (f"{value.__name__}.{field}" for field in field_names(value))
+
+
+def field_names(kind):
+    if dataclasses.is_dataclass(kind):
+        return [field.name for field in dataclasses.fields(kind)]
+    return getattr(kind, "model_fields", None) or getattr(kind, "_fields", ())
+
+
+def test_every_exempt_field_exists():
+    assert EXEMPT.keys() <= set(fields_of_state_and_event_classes())
