@@ -41,6 +41,7 @@ from services.tools.backup.key_checks import (
     find_genesis_folder,
     format_key_findings,
 )
+from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.backup.redis_state import (
     RedisSnapshot,
     restore_pending_events,
@@ -241,6 +242,7 @@ def run_restore(
                 "made after the commit point was disabled; use --accept-loss only if you have neither",
             )
         missing_evidence: tuple[str, ...] = ()
+        newer_backup = None
         if backup is None:
             require_commit_point(commit_point)
             restoration, snapshot = LogToRestore.empty(trust_policy), _NO_SNAPSHOT
@@ -251,6 +253,8 @@ def run_restore(
                 )
             missing_evidence = checked.missing_evidence
             restoration, snapshot = checked.restoration, checked.beyond
+            if commit_point is None:
+                newer_backup = describe_newer_backup(backup, checked.manifest)
             is_continued = LATER_ENTRIES_COMMITTED in checked.manifest.absent
             if is_continued and commit_point is None and not accept_loss:
                 raise NotRestoredError(
@@ -309,6 +313,8 @@ def run_restore(
         **result,
     }
     show(document, _format_report(document), as_json=as_json)
+    if newer_backup is not None:
+        note(newer_backup)
 
 
 def _checkpoint_signer(keys: Path, policy: Policy) -> NoteSigner:

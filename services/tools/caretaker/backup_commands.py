@@ -34,7 +34,7 @@ from services.tools.caretaker.backup_state import (
     write_record,
 )
 from services.tools.caretaker.folder_commands import confirm_folder, parse_place, withdraw_folder
-from services.tools.caretaker.off_machine import check_mount
+from services.tools.caretaker.off_machine import MountMissingError, check_mount
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.key_digests import (
@@ -54,7 +54,7 @@ from services.tools.operations.suggestions import (
     operator_command,
     with_commands,
 )
-from thidua._language import both, concat, join, labelled
+from thidua._language import both, concat, join, labelled, message_of
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, Exit, note, show
@@ -128,14 +128,10 @@ def run() -> None:
         for task in schedule.tasks:
             failure = asyncio.run(_run_when_free(scheduler, task))
             has_failed |= failure is not None
-            echo(
-                concat(
-                    f"{task}\t",
-                    concat(both("LỖI", "FAILED"), ": ", failure.reason)
-                    if failure
-                    else "xong / done",
-                )
-            )
+            outcome = both("xong", "done")
+            if failure is not None:
+                outcome = concat(both("LỖI", "FAILED"), ": ", failure.reason)
+            echo(concat(f"{task}\t", outcome))
     raise typer.Exit(Exit.FAILED if has_failed else Exit.GOOD)
 
 
@@ -148,6 +144,11 @@ def list_all(as_json: AsJson = False) -> None:
         folder = settings.backup_dir
         rows = []
         if folder is not None:
+            # The bucket's backups are still listed, because they may be all that is left.
+            try:
+                check_mount(settings.home, folder)
+            except MountMissingError as error:
+                note(message_of(error))
             rows += _describe_all("local", BackupFolder(folder))
         if folder is None or settings.bucket_address is not None:
             with closing(BackupBucket(settings.require_bucket_address())) as bucket:

@@ -11,6 +11,7 @@ from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.off_machine import (
     check_other_disk,
     confirm_mount,
+    is_confirmed,
     withdraw_confirmation,
 )
 from services.tools.operations.founding_record import GenesisRecord
@@ -69,8 +70,8 @@ def confirm_folder(
         settings = BackupScheduleSettings.from_environment()
         folder = settings.require_backup_dir()
         GenesisRecord.read(home)
-        BackupFolder(folder).create()
         check_other_disk(folder, filter(None, (home, settings.archive_dir)))
+        BackupFolder(folder).create()
         confirm_mount(home, folder, place)
     echo(both("ĐÃ GHI NHẬN", "RECORDED"))
     echo(labelled(both("sao lưu", "backup"), 18, f"{folder}: {place}"))
@@ -81,10 +82,14 @@ def withdraw_folder(home: Home = HOME) -> None:
     """Treat the scheduled backups' folder as a local one again."""
     with exit_on_error():
         GenesisRecord.read(home)
+        was_confirmed = is_confirmed(home)
         withdraw_confirmation(home)
+    if not was_confirmed:
+        echo(both("Chưa có thư mục nào được ghi nhận.", "No folder was confirmed."))
+        return
     echo(
         both(
-            "Thư mục sao lưu không còn được tính là ở ngoài máy.",
-            "The backup folder no longer counts as off this machine.",
+            "Thư mục sao lưu không còn được tính là ở ngoài máy. Nếu ổ đó không còn dùng, hãy bỏ thiết lập THIDUA_BACKUPS (Compose) hoặc THIDUA_BACKUP_DIR, khởi động lại, rồi ghi nhận lại bản sao khóa.",
+            "The backup folder no longer counts as off this machine. If its mount is gone, remove the setting THIDUA_BACKUPS (Compose) or THIDUA_BACKUP_DIR, restart, and confirm the copy of the keys again.",
         )
     )

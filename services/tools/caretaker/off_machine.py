@@ -28,6 +28,8 @@ READABLE: Final = 0o644
 class MountMissingError(RejectError):
     """The backup folder is not the mount that the operator confirmed."""
 
+    remedy = both("Chưa ghi gì vào thư mục đó.", "Nothing was written to that folder.")
+
     def __init__(self, folder: Path) -> None:
         withdraw = operator_command("backups withdraw-folder")
         super().__init__(
@@ -38,8 +40,8 @@ class MountMissingError(RejectError):
                 ),
                 f": {folder / MOUNT_MARKER}: ",
                 both(
-                    f"không có hoặc không khớp. Hãy gắn ổ đó rồi khởi động lại; nếu không dùng nữa, chạy {withdraw}",
-                    f"is missing or differs. Mount it and restart; if it is no longer used, run {withdraw}",
+                    f"không có hoặc không khớp. Hãy gắn ổ đó (với Compose, sau đó khởi động lại); nếu không dùng nữa, chạy {withdraw}",
+                    f"is missing or differs. Mount it (with Compose, then restart); if it is no longer used, run {withdraw}",
                 ),
             )
         )
@@ -63,9 +65,10 @@ class SameDiskError(RejectError):
 
 
 def check_other_disk(folder: Path, data_folders: Iterable[Path]) -> None:
-    """Raise :class:`SameDiskError` if *folder* shares its file system with one of the *data_folders*."""
+    """Raise :class:`SameDiskError` if *folder*, once created, shares its file system with one of the *data_folders*."""
+    existing = next(path for path in (folder, *folder.absolute().parents) if path.exists())
     for data in data_folders:
-        if data.exists() and data.stat().st_dev == folder.stat().st_dev:
+        if data.exists() and data.stat().st_dev == existing.stat().st_dev:
             raise SameDiskError(folder, data)
 
 

@@ -45,8 +45,8 @@ _FREE_SPACE: Final = both(
 REMEDIES: Final[dict[Kind, str]] = {
     "backup": (
         both(
-            "Đọc nhật ký của caretaker, kiểm tra chỗ trống và nơi lưu bản sao.",
-            "Read the caretaker's log, and check the free space and the backup destination.",
+            "Đọc nhật ký của caretaker, kiểm tra chỗ trống, và xem nơi lưu bản sao đã được gắn, còn kết nối được không.",
+            "Read the caretaker's log, and check the free space and that the backup destination is mounted and reachable.",
         )
     ),
     "certificate": both("Gia hạn chứng thư TLS.", "Renew the TLS certificate."),

@@ -260,6 +260,8 @@ def format_report(report: HealthReport) -> Iterator[str]:
     yield labelled(both("sao lưu", "backup"), 30, hours, _describe_backup(report.backup))
     if report.extra_backups is not None:
         pace = _describe_extra_backups(report.extra_backups)
+        if latest := report.extra_backups.latest:
+            pace = concat(pace, both("; mới nhất: ", "; the newest: "), latest)
         yield labelled(both("sao lưu bổ sung", "extra backups"), 30, pace)
     uncopied = _describe_uncopied(report.uncopied)
     yield labelled(both("chỉ có ở máy này", "only here"), 30, uncopied)
@@ -556,9 +558,9 @@ def _describe_extra_backups(extra: ExtraBackups) -> str:
     pause = _format_duration(extra.pause_seconds)
     duration = _format_duration(extra.duration_seconds)
     if extra.pause_seconds <= extra.delay_seconds:
-        return both(f"{delay.vi} sau mỗi thay đổi", f"{delay.en} after a change")
+        return both(f"sau mỗi thay đổi {delay.vi}", f"{delay.en} after a change")
     return both(
-        f"{delay.vi} sau mỗi thay đổi, nhưng cách nhau ít nhất {pause.vi} vì lần trước mất {duration.vi}",
+        f"sau mỗi thay đổi {delay.vi}, nhưng cách nhau ít nhất {pause.vi} vì lần trước mất {duration.vi}",
         f"{delay.en} after a change, but at least {pause.en} apart because the last one took {duration.en}",
     )
 

@@ -16,7 +16,8 @@ from services.archive.restores import Restore, read_unannounced_restores
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
-from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content
+from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
+from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.operations.init import SIGNING_SERVICES
 from services.tools.scenarios.sandbox import JUDGES
 from tests.system.three_units import says
@@ -186,6 +187,17 @@ def wrong_figures(folder: Path) -> None:
 def a_changed_byte(folder: Path) -> None:
     path = folder / "redis.json"
     path.write_bytes(path.read_bytes().replace(b"{", b"[", 1))
+
+
+def test_restoring_an_older_backup_names_the_newer_one_beside_it(played, tmp_path):
+    older = shutil.copytree(played.during[0], tmp_path / "2026-11-24T190000Z-0123abcd")
+    newer = shutil.copytree(played.last, tmp_path / "2026-11-24T200000Z-0123abcd")
+    assert describe_newer_backup(newer, read_manifest(newer)) is None
+    place = tmp_path / "place"
+    place.mkdir()
+    with another(played.house, place) as box:
+        done = restored(older, place, box.system.redis_url, "--keys", str(played.keys))
+    assert (done.exit_code, f"{newer} reaches entry" in done.output) == (0, True), done.output
 
 
 @pytest.mark.parametrize(

@@ -98,7 +98,8 @@ async def test_a_slow_backup_is_followed_by_a_longer_pause_which_the_status_expl
     assert await machine.tasks_after(seconds=180 * PAUSE_RATIO - 2) == []
     assert await machine.tasks_after(seconds=1) == EXTRA
     line = await status_line(machine, "extra backups")
-    assert line.endswith("at least 15 min apart because the last one took 3 min")
+    assert "at least 15 min apart because the last one took 3 min" in line
+    assert line.endswith(f"the newest: {machine.backups.names()[-1]}")
 
 
 async def test_a_clock_that_was_ahead_does_not_stop_the_extra_backups(machine):

@@ -35,6 +35,7 @@ def test_a_folder_on_the_disk_of_the_data_cannot_be_confirmed(tmp_path):
     machine = SimulatedMachine(tmp_path)
     refused = machine.command("confirm-folder", "--place", "NAS")
     assert (refused.exit_code, "same disk" in refused.output) == (1, True)
+    assert not machine.folder.exists()
     assert "backup-not-copied" in machine.report.warnings
     assert machine.command("confirm-folder", "--place", PLACE).exit_code == 2
 
@@ -62,6 +63,8 @@ async def test_a_missing_mount_alerts_and_nothing_is_written_in_its_place(machin
     for arguments in (["run"], ["confirm-copy", machine.root / "away", "--place", "Két"]):
         refused = machine.command(*arguments)
         assert (refused.exit_code, "mount is missing" in refused.output) == (1, True)
+        assert "sign it again" not in refused.output
+    assert "mount is missing" in machine.command("list").output
     mount(machine)
     assert await machine.tasks_after() == ["backup"]
     assert machine.report.problems == {}
@@ -77,7 +80,8 @@ async def test_another_confirmed_mount_does_not_pass_for_this_one(machine):
 
 async def test_a_withdrawn_folder_is_used_again_and_counts_as_local(machine):
     unmount(machine)
-    assert machine.command("withdraw-folder").exit_code == 0
+    assert "THIDUA_BACKUP_DIR" in machine.command("withdraw-folder").output
+    assert "No folder was confirmed" in machine.command("withdraw-folder").output
     assert await machine.tasks_after(minutes=1) == ["backup"]
     assert "backup-not-copied" in machine.report.warnings
 
