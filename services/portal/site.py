@@ -6,9 +6,12 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from fastapi import Depends, Response
+from fastapi import (
+    Depends,
+    Request,
+    Response,
+)
 from fastapi.responses import FileResponse, HTMLResponse
-from fastapi.staticfiles import StaticFiles
 from starlette.datastructures import MutableHeaders
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
@@ -24,6 +27,7 @@ from services.portal.core.log_watcher import LogWatcher
 from services.portal.core.rendering.branding import LOGO_URL, Branding
 from services.portal.core.rendering.errors import add_error_handlers
 from services.portal.core.rendering.renderer import Renderer
+from services.portal.core.rendering.static_files import STATIC, VersionedFiles, cache_control
 from services.portal.core.routing import Site
 from services.portal.features.agenda import routes as agenda
 from services.portal.features.audit import routes as audit
@@ -71,7 +75,7 @@ from services.portal.features.year import routes as year
 from services.reporting.settings import image_type
 
 if TYPE_CHECKING:
-    from fastapi import FastAPI, Request
+    from fastapi import FastAPI
     from sqlalchemy import Engine
     from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
@@ -122,7 +126,6 @@ FEATURES: Final = (
 )
 _LANGUAGE_PREFIXES: Final = (("vi", ""), ("en", "/en"))
 _CORE: Final = Path(__file__).parent / "core"
-STATIC: Final = _CORE / "rendering" / "static"
 _FOLDERS: Final = (
     _CORE / "rendering",
     _CORE / "desk",
@@ -187,13 +190,12 @@ def add_site(
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")
 
     @app.get(LOGO_URL, include_in_schema=False)
-    def serve_logo() -> FileResponse:
+    def serve_logo(request: Request) -> FileResponse:
         logo = renderer.branding.logo
-        return FileResponse(
-            logo, media_type=image_type(logo), headers={"cache-control": "max-age=3600"}
-        )
+        headers = {"cache-control": cache_control(logo, request.query_params)}
+        return FileResponse(logo, media_type=image_type(logo), headers=headers)
 
-    app.mount("/static", StaticFiles(directory=STATIC), name="static")
+    app.mount("/static", VersionedFiles(directory=STATIC), name="static")
 
     def render_error_page(request: Request, document: dict[str, Any]) -> Response:
         return renderer.render_error_page(request.url.path, document)

@@ -150,7 +150,7 @@ def _start(reader: Reader) -> None:
     keys = reader.open("/ban-lam-viec/tep/demo_keys.js").raise_for_status()
     require("PRIVATE KEY" not in keys.text, "a private key is served")
     require(f"{EVENTS_PAGE}`" in reader.section, "the page names another address")
-    require('data-waiting="units"' in reader.open(EVENTS_PAGE).text, "there is no diagram")
+    require('data-part="units"' in reader.open(EVENTS_PAGE).text, "there is no diagram")
     [reader.link] = re.findall(rf"Lào Cai +({LINK.pattern})", printed)
 
     # Repeating the command prints new links, which need no confirmation.

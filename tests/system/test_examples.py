@@ -119,9 +119,9 @@ def test_the_demo_prints_each_new_entry_as_it_arrives(tmp_path):
         wait_until(lambda: "/2019)" in demo.output.read_text(), demo.output.read_text)
         last = httpx.get(f"{demo.after('for programs')}/v1/status", trust_env=False).json()
     entries = re.findall(r"\] entry (\d+): (.+)", demo.output.read_text())
-    assert [int(position) - last["position"] for position, _ in entries] == [-2, -1, 0]
-    assert entries[1][1] == "units recorded report submitted (/units/LCA, BVHTTDL/BGPB/2020)"
-    assert entries[2][1].startswith(
+    assert [int(position) - last["position"] for position, _ in entries] == [-1, 0]
+    assert entries[0][1] == "units recorded report submitted (/units/LCA, BVHTTDL/BGPB/2020)"
+    assert entries[1][1].startswith(
         "units refused report submitted (/units/LCA, BVHTTDL/BGPB/2019): "
     )
 
@@ -344,3 +344,9 @@ def test_the_manuals_program_publishes_and_reads_back(tmp_path):
     assert sent[1].startswith("Recorded(")
     assert "SIGNED_ALREADY" in sent[2]
     assert sent[4] != tried[4]
+
+
+def test_the_demos_output_ends_with_the_address_and_one_command(demo):
+    address, command = demo.printed.splitlines()[-2:]
+    assert address.endswith(f" {demo.after('for programs')}")
+    assert command.endswith("event send report.json)")

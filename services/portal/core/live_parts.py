@@ -51,7 +51,8 @@ class Part:
 
     @cached_property
     def body(self) -> bytes:
-        return json.dumps({"position": self.position, **self.content}, ensure_ascii=False).encode()
+        fields = {"position": self.position, "tag": self.tag, **self.content}
+        return json.dumps(fields, ensure_ascii=False).encode()
 
 
 Render: TypeAlias = "Callable[[Part | None, float], Part]"

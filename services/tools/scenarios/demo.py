@@ -25,6 +25,8 @@ from thidua.errors import ThiduaError
 from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
+    from starlette.types import ASGIApp
+
     from services.tools.scenarios.narration import Narrator
     from services.tools.scenarios.sandbox import Sandbox
 
@@ -147,16 +149,20 @@ def _run(
     from services.tools.runtime.forking import FORK_SERVER  # noqa: PLC0415 - see above
     from services.tools.scenarios.demo_keys import with_demo_keys  # noqa: PLC0415 - see above
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
-    from services.tools.scenarios.log_reading import follow_entries  # noqa: PLC0415 - see above
     from services.tools.scenarios.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
     from services.tools.scenarios.narration import Narrator  # noqa: PLC0415 - see above
-    from services.tools.scenarios.practice import create_publisher, create_subscriber  # noqa: PLC0415 - see above
+    from services.tools.scenarios.practice import (  # noqa: PLC0415 - see above
+        create_publisher,
+        create_subscriber,
+        describe_browser_sample,
+    )
     from services.tools.scenarios.rehearsal import with_judge_version  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
         describe_next_lines,
         describe_next_steps,
         describe_outcome,
     )
+    from services.tools.scenarios.sample_report import SampleReport  # noqa: PLC0415 - see above
     from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - see above
     from services.tools.scenarios.secret_ballots import with_secret_ballots  # noqa: PLC0415 - see above
     from services.tools.servers.installer import ensure_server  # noqa: PLC0415 - see above
@@ -168,11 +174,16 @@ def _run(
         (scenario, ()) if until is None else split_scenario_at_day_or_line(scenario, until)
     )
     FORK_SERVER.fork_from_this_process()
-    binary = ensure_server(progress.say)
-    server = PrivateRedis(folder / "valkey", binary, users=folder / "redis_users.acl")
-    offices = [scenario.setup.authority.code, *scenario.setup.publishers]
+    server = PrivateRedis(
+        folder / "valkey", ensure_server(progress.say), users=folder / "redis_users.acl"
+    )
     played = threading.Event()
-    wrap = partial(with_demo_keys, folder / "keys", offices, played.is_set)
+    sample = SampleReport()
+
+    def wrap(site: ASGIApp) -> ASGIApp:
+        offices = [scenario.setup.authority.code, *scenario.setup.publishers]
+        return with_demo_keys(folder / "keys", offices, played.is_set, sample.add_to(site))
+
     with sandbox(
         year, folder, port=port, say=progress.say, settings=ENVIRONMENT, server=server, wrap=wrap
     ) as box:
@@ -190,7 +201,9 @@ def _run(
             progress.say(both("Soạn các thư báo trong năm", "writing the year's mails"))
             start_preview(box)
             publisher_url = box.system.watch(lambda: create_publisher(box, folder, server))
+            box.system.watch(narrator.tell_new_entries)
             played.set()
+            sample.offer(describe_browser_sample(box, folder))
             next_steps = describe_next_steps(
                 box,
                 folder,
@@ -206,10 +219,16 @@ def _run(
             typer.echo(describe_next_lines(remaining, language), err=True)
         if next_steps:
             typer.echo(next_steps, err=True)
-            with suppress(KeyboardInterrupt):
-                following = follow_entries(box.system.redis_url, narrator.position, narrator.tell)
-                box.system.watch(partial(asyncio.run, following))
+            _tell_entries_until_interrupted(box, narrator)
     return outcome
+
+
+def _tell_entries_until_interrupted(box: Sandbox, narrator: Narrator) -> None:
+    from services.tools.scenarios.log_reading import follow_entries  # noqa: PLC0415 - slow to import
+
+    with suppress(KeyboardInterrupt):
+        following = follow_entries(box.system.redis_url, narrator.position, narrator.tell)
+        box.system.watch(partial(asyncio.run, following))
 
 
 def _play(box: Sandbox, narrator: Narrator, progress: Progress) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 from contextlib import closing
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from services.archive.subscribers import SUBSCRIBER
 from services.tools.operations.provision import PUBLISHER, new_password, password_digest
@@ -38,9 +38,40 @@ def latest_cycle(scenario: Scenario) -> str | None:
     return opened[-1] if opened else None
 
 
-def _practice_unit(box: Sandbox, folder: Path) -> str | None:
+def _units_with_keys(box: Sandbox, folder: Path) -> list[str]:
     units = box.scenario.setup.publishers
-    return next((code for code in units if (folder / "keys" / f"{code}.pem").exists()), None)
+    return [code for code in units if (folder / "keys" / f"{code}.pem").exists()]
+
+
+def _practice_unit(box: Sandbox, folder: Path) -> str | None:
+    return next(iter(_units_with_keys(box, folder)), None)
+
+
+def describe_browser_sample(box: Sandbox, folder: Path) -> dict[str, Any] | None:
+    """Return the report that the events page offers to send, with its log and office, if there is a cycle and a unit for it."""
+    cycle = latest_cycle(box.scenario)
+    # Not the practice folder's unit, whose outbox would stop signing after the browser's event.
+    units = _units_with_keys(box, folder)[1:]
+    if cycle is None or not units:
+        return None
+    return {
+        "origin": box.founding.origin,
+        "root": box.founding.root.verifying_key.spki,
+        "office": units[0],
+        "event": _sample_report(box, units[0], cycle),
+    }
+
+
+def _sample_report(box: Sandbox, unit: str, cycle: str) -> dict[str, Any]:
+    """Return the sample event from the publishers' manual, whose later steps build on it."""
+    report = ReportSubmittedV3(
+        unit=unit, kind="half-year", summary="Báo cáo sơ kết sáu tháng đầu năm"
+    )
+    return {
+        "type": taken_by(report, box.founding.judges).TYPE,
+        "subject": cycle,
+        "data": report.model_dump(mode="json", exclude_defaults=True),
+    }
 
 
 def create_practice_folder(box: Sandbox, folder: Path, cycle: str) -> Path | None:
@@ -66,16 +97,7 @@ def create_practice_folder(box: Sandbox, folder: Path, cycle: str) -> Path | Non
     }
     lines = [f"{name} = '{value}'\n" for name, value in settings.items()]
     (unit_folder / PROJECT_FILE).write_text("".join(lines), encoding="utf-8")
-    # The sample event from the publishers' manual, whose later steps build on it.
-    report = ReportSubmittedV3(
-        unit=unit, kind="half-year", summary="Báo cáo sơ kết sáu tháng đầu năm"
-    )
-    event = {
-        "id": "report-1",
-        "type": taken_by(report, box.founding.judges).TYPE,
-        "subject": cycle,
-        "data": report.model_dump(mode="json", exclude_defaults=True),
-    }
+    event = {"id": "report-1", **_sample_report(box, unit, cycle)}
     (unit_folder / EVENT).write_text(
         json.dumps(event, ensure_ascii=False, indent=1), encoding="utf-8"
     )

@@ -158,23 +158,25 @@ def describe_next_steps(
     t = language.choose
     pages = box.site + t("", "/en")
     steps = {
-        t("Mở bằng trình duyệt", "Open in a browser"): pages,
-        t("  Cho phần mềm", "  For programs"): box.site,
-        t("  Bàn làm việc", "  The desk"): f"{pages}/ban-lam-viec",
-        t("  Khen thưởng cá nhân", "  Staff titles"): f"{pages}/ban-lam-viec/{authority}/ca-nhan",
-        t("  Thư báo trong năm", "  The year's mails"): f"{box.site}{PREVIEW_PATH}",
-        t("  Khóa của từng bên", "  Everybody's keys"): f"{folder / 'keys'}",
-        t("  Mã nhận dạng sổ", "  Key fingerprint"): fingerprint,
+        t("Địa chỉ cho phần mềm", "For programs"): box.site,
+        t("Bàn làm việc", "The desk"): f"{pages}/ban-lam-viec",
+        t("Khen thưởng cá nhân", "Staff titles"): f"{pages}/ban-lam-viec/{authority}/ca-nhan",
+        t("Thư báo trong năm", "The year's mails"): f"{box.site}{PREVIEW_PATH}",
+        t("Khóa của từng bên", "Everybody's keys"): f"{folder / 'keys'}",
+        t("Mã nhận dạng sổ", "Key fingerprint"): fingerprint,
     }
     commands = {
         t("Vì sao xếp thứ hai", "Why second"): explain,
-        t("Gửi thử một sự kiện", "Try one event"): send,
         t("Nộp báo cáo", "Submit a report"): submit,
         t("Gửi bằng FastStream", "Publish with FastStream"): publish,
         t("Nhận sự kiện", "Subscribe to events"): subscribe,
         t("Chép, kiểm tra và phát lại sổ", "Copy, verify and replay the log"): _example(
             "audit_log.py", box.site, fingerprint, folder / "audit"
         ),
+    }
+    first_steps = {
+        t("Mở bằng trình duyệt", "Open in a browser"): pages,
+        t("Gửi thử một sự kiện", "Try one event"): send,
     }
     return "\n".join(
         [
@@ -187,6 +189,8 @@ def describe_next_steps(
                 f"Ctrl-C để dừng; khi đó thư mục này bị xóa cùng sổ và khóa: {folder}",
                 f"Ctrl-C to stop; stopping deletes this folder, with its log and keys: {folder}",
             ),
+            "",
+            *(f"{label + ':':<23}{value}" for label, value in first_steps.items() if value),
         ]
     )
 

@@ -27,8 +27,11 @@ class _ThreadedSandbox(Sandbox):
 
 
 @contextmanager
-def browser_sandbox(scenario: Scenario, folder: Path) -> Iterator[Sandbox]:
+def browser_sandbox(
+    scenario: Scenario, folder: Path, database_url: str | None = None
+) -> Iterator[Sandbox]:
     """Run a sandbox, served at one address, that a browser test can use."""
     with ThreadPoolExecutor(1) as pool, ExitStack() as stack:
-        box = pool.submit(stack.enter_context, sandbox(scenario, folder, port=0)).result()
+        starting = sandbox(scenario, folder, port=0, database_url=database_url)
+        box = pool.submit(stack.enter_context, starting).result()
         yield _ThreadedSandbox(box.scenario, box.system, box.founding, box.site)

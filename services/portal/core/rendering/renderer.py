@@ -26,6 +26,7 @@ from services.portal.core.rendering.navigation import (
 )
 from services.portal.core.rendering.page_route import current_address
 from services.portal.core.rendering.page_tables import Column, PageTable, TableCell
+from services.portal.core.rendering.static_files import static_url, versioned_url
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.registry.units import authorities
 from thidua.clock import format_instant
@@ -162,7 +163,8 @@ class Renderer:
                 "path": path,
                 "sandbox": self.sandbox,
                 "voting_page": self._voting_page,
-                "logo_url": LOGO_URL,
+                "logo_url": versioned_url(LOGO_URL, self.branding.logo),
+                "static_url": static_url,
                 "contact": self.branding.contact,
                 "mail_from": self.branding.mail_from,
                 "members_only": self._members_only,

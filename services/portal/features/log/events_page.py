@@ -29,6 +29,7 @@ from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import ChairElected, VoteCast
 from thidua.contracts.pledges import PledgeSigned
 from thidua.contracts.units import ReportSubmittedV3
+from thidua.log import Names
 from thidua.text import collation_key
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
@@ -44,6 +45,11 @@ COALESCE_SECONDS: Final = 0.5
 FLOOD_ENTRIES: Final = 50
 FLOOD_SECONDS: Final = 5.0
 """The time between two updates of more than ``FLOOD_ENTRIES`` each. Nobody reads that fast, and recording needs the CPU."""
+_NAMES: Final = Names()
+_STREAMS: Final = {
+    "log": _NAMES.log.removeprefix(_NAMES.prefix),
+    **{name: _NAMES.inbox(name).removeprefix(_NAMES.prefix) for name in SERVICES},
+}
 # Only this site's own scripts, and no inline one.
 _POLICY: Final = "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'"
 
@@ -106,6 +112,7 @@ def events_page(site: Site, language: str) -> APIRouter:
                 is_live=is_live,
                 live_path=f"{LIVE}{PATH}?{live_query}",
                 services=SERVICES,
+                streams=_STREAMS,
                 main_events=_named_types(read, [model.TYPE for model in MAIN_EVENTS], language),
                 cycles=all_cycles(read),
                 units=_unit_choices(read, query.listed),

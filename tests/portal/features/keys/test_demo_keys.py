@@ -58,6 +58,7 @@ def test_a_served_sandbox_offers_no_key(tmp_path):
         served.start("--origin", "sandbox/thu", "--authority", AUTHORITY, "--name", NAME)
         with httpx.Client(base_url=served.url, timeout=PATIENCE) as client:
             assert client.get("/v1/status").json()["sandbox"]
+            assert client.get("/ban-lam-viec/tep/demo_control.js").text.endswith("export {};\n")
             for path in ("demo_keys.js", "2/demo_keys.js"):
                 assert client.get(f"/ban-lam-viec/tep/{path}").text.endswith("DEMO_KEYS = [];\n")
 

@@ -17,7 +17,7 @@ from thidua.log import read_entry
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.testing.waiting import until
 
-ROW = re.compile(r'<tr data-position="(\d+)">(.*?)</tr>', re.DOTALL)
+ROW = re.compile(r'<tr data-position="(\d+)"[^>]*>(.*?)</tr>', re.DOTALL)
 MAIN = {"report-submitted", "vote-cast", "chair-elected", "pledge-signed"}
 
 
@@ -142,3 +142,10 @@ async def test_only_a_member_whose_key_is_still_valid_gets_an_update(tmp_path):
         response = await poll
     assert response.status_code == 401
     assert "key-revoked" not in response.text
+
+
+async def test_a_filter_that_is_in_force_is_named_outside_the_fold(year):
+    async with year.visitor() as client:
+        page = (await client.get("/en/su-kien?service=ballots&type=vote-cast&unit=LCA")).text
+    shown = re.search(r'<p id="in-force">(.*?)</p>', page, re.DOTALL)[1]
+    assert all(name in shown for name in ("ballots", "vote cast", "Lào Cai"))

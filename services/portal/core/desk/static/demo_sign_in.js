@@ -8,17 +8,31 @@ import { readKeyFile } from "./pkcs8.js";
 import { office, root, signIn } from "./signed_in.js";
 import { openKey, publicHalfOf } from "./signing.js";
 
-/** Add to `place` a button for the office whose desk is open, or on other pages for each office. */
-export async function offerDemoKeys(place, { say, opened }) {
-  for (const { pem } of DEMO_KEYS.filter((key) => office === "" || key.office === office)) {
+/** Return `{ name, signIn }` for the office `code`, or for each office if that is "". */
+export async function findDemoOffices(code, say) {
+  const found = [];
+  for (const { pem } of DEMO_KEYS.filter((key) => code === "" || key.office === code)) {
     const raw = await readKeyFile(pem);
     const key = (await registrationsOf(await publicHalfOf(raw), say)).find(isActive);
     if (key === undefined) continue;
-    const textContent = `${place.dataset.label} ${officeName(key)}`;
+    found.push({
+      name: officeName(key),
+      async signIn() {
+        await holdKeys(root, [await openKey(raw, [key])]);
+        await signIn();
+      },
+    });
+  }
+  return found;
+}
+
+/** Add to `place` a button for the office whose desk is open, or on other pages for each office. */
+export async function offerDemoKeys(place, { say, opened }) {
+  for (const offered of await findDemoOffices(office, say)) {
+    const textContent = `${place.dataset.label} ${offered.name}`;
     const button = Object.assign(document.createElement("button"), { type: "button", className: office === "" ? "" : "main", textContent });
     button.addEventListener("click", async () => {
-      await holdKeys(root, [await openKey(raw, [key])]);
-      await signIn();
+      await offered.signIn();
       opened();
     });
     place.append(button);

@@ -8,19 +8,37 @@ const SLACK_SECONDS = 5;
 const RETRY_MS = 2000;
 const NOT_MODIFIED = 304;
 const SIGNED_OUT = 401;
-const LOST = {
-  vi: "Mất kết nối: số liệu dưới đây có thể đã cũ. Trang tự thử lại.",
-  en: "No connection: this page may be out of date. It will retry automatically.",
+/** The least time from one poll to the next, unless the first brought news. */
+const QUIET_MS = 2000;
+/** The two ways in which a request fails. */
+export const UNANSWERED = "unanswered";
+export const ERROR = "error";
+const NOTICES = {
+  [UNANSWERED]: {
+    vi: "Mất kết nối: số liệu dưới đây có thể đã cũ. Trang tự thử lại.",
+    en: "No connection: this page may be out of date. It will retry automatically.",
+  },
+  [ERROR]: {
+    vi: "Máy chủ đang báo lỗi: số liệu dưới đây có thể đã cũ. Trang tự thử lại.",
+    en: "The server reports an error: this page may be out of date. It will retry automatically.",
+  },
 };
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Show or remove the notice that a poll has failed, at the top of the page. */
-export function sayIfLost(isLost) {
+/** Return how a request has failed, given its useless `response` if it got one. */
+export function failureOf(response) {
+  if (response) return ERROR;
+  return UNANSWERED;
+}
+
+/** Show the notice of a request's `failure` at the top of the page, or remove it if that is null. */
+export function showFailure(failure) {
   const shown = document.getElementById("lost");
-  if (!isLost) shown?.remove();
-  if (!isLost || shown) return;
-  const textContent = LOST[document.documentElement.lang];
+  const textContent = NOTICES[failure]?.[document.documentElement.lang];
+  if (shown?.textContent === textContent) return;
+  shown?.remove();
+  if (failure === null) return;
   const notice = Object.assign(document.createElement("p"), { id: "lost", className: "wrong", textContent });
   notice.setAttribute("role", "alert");
   document.querySelector("main").prepend(notice);
@@ -58,33 +76,38 @@ async function poll(address, after, tag, wait) {
  *
  * - `onPart` receives each new version of the part.
  * - `onExpiry` is called when a wait has brought nothing new.
- * - `onConnection` receives false after a failure, when the page must say that it is out of date, and true after a success.
+ * - `onFailure` receives `UNANSWERED` or `ERROR` when the page must say that it is out of date, and null after a success.
  */
-export async function follow(address, { after = 0, onPart, onExpiry = () => {}, onConnection }) {
+export async function follow(address, { after = 0, onPart, onExpiry = () => {}, onFailure }) {
   let position = after;
   let tag = "";
   let wait = WAIT_SECONDS;
   for (;;) {
     await whenVisible();
+    const asked = performance.now();
     const { response, part, isInterrupted } = await poll(address, position, tag, wait);
     if (isInterrupted) continue;
     // The session has ended, and the sign-in page takes this one's place.
     if (response?.status === SIGNED_OUT) return location.reload();
     if (!part && response?.status !== NOT_MODIFIED) {
-      onConnection(false);
+      onFailure(failureOf(response));
       // A short wait ends the notice soon, even if nothing happens in the log.
       wait = 1;
       await pause(RETRY_MS);
       continue;
     }
     wait = WAIT_SECONDS;
-    onConnection(true);
+    onFailure(null);
+    const isNews = part !== null && part.tag !== tag;
     if (part) {
       position = part.position;
-      tag = response.headers.get("etag");
+      // Not the header ETag, which a compressing proxy may alter.
+      tag = part.tag;
       onPart(part);
     } else {
       onExpiry();
     }
+    // The server answers at once if a proxy has dropped the tag from the request.
+    if (!isNews) await pause(asked + QUIET_MS - performance.now());
   }
 }

@@ -3,7 +3,7 @@
 import { storedCode } from "./code_copies.js";
 import { findKeys, registrationsOf, signInWithCode, typingError, whyUseless } from "./code_keys.js";
 import { offerDemoKeys } from "./demo_sign_in.js";
-import { sayIfLost } from "./following.js";
+import { showFailure, UNANSWERED } from "./following.js";
 import { checkCode } from "./key_line.js";
 import { holderLabel } from "./key_names.js";
 import { isActive, isAlive, keyState, officeOf, openKeyFile, openStoredKey, SHORTEST, watchKey } from "./keys.js";
@@ -131,7 +131,9 @@ export function attendOpening({ say, opened }) {
     showUnconfirmed(held);
   });
   setInterval(async () => {
-    if (at("unconfirmed").hasChildNodes()) sayIfLost(!(await refreshSignIn()));
+    if (!at("unconfirmed").hasChildNodes()) return;
+    if (await refreshSignIn()) showFailure(null);
+    else showFailure(UNANSWERED);
   }, CONFIRMATION_POLL_MS);
   return refreshSignIn();
 }

@@ -4,7 +4,7 @@
  */
 
 import { fetchInTime } from "./deadline.js";
-import { follow, sayIfLost, whenVisible } from "./following.js";
+import { failureOf, follow, showFailure, UNANSWERED, whenVisible } from "./following.js";
 
 /** The least time between two fetches of the own screen in one phase. */
 const PACE_MS = 3000;
@@ -26,7 +26,7 @@ export class HallFollower {
   #dueAt = Infinity;
   #fetchedAt = 0;
   #fetching = 0;
-  #lost = new Set();
+  #failures = { stage: null, screen: null };
 
   /**
    * `stage` and `screen` are the addresses, and `own` is the dataset of the screen that the page has, if it has one.
@@ -46,7 +46,7 @@ export class HallFollower {
         this.#reconcile();
       },
       onExpiry: () => this.#schedule(SPREAD_MS * Math.random()),
-      onConnection: (isAnswered) => this.#noteConnection("stage", isAnswered),
+      onFailure: (failure) => this.#noteFailure("stage", failure),
     });
   }
 
@@ -60,26 +60,28 @@ export class HallFollower {
     clearTimeout(this.#timer);
     this.#dueAt = Infinity;
     this.#fetching += 1;
-    const isAnswered = await this.#fetchScreen();
+    const failure = await this.#fetchScreen();
     this.#fetching -= 1;
     this.#fetchedAt = Date.now();
-    this.#noteConnection("screen", isAnswered);
-    if (!isAnswered) this.#schedule(PACE_MS);
+    this.#noteFailure("screen", failure);
+    if (failure !== null) this.#schedule(PACE_MS);
     this.#reconcile();
     return Number(this.#own.position);
   }
 
+  /** Fetch the own screen, and return how that failed, or null. */
   async #fetchScreen() {
     try {
       const headers = { "if-none-match": this.#tag };
       const response = await fetchInTime(this.#page.screen, { headers }, SCREEN_SECONDS);
       // The session has ended, and the sign-in page takes this one's place.
       if (response.status === SIGNED_OUT) location.reload();
-      if (!response.ok) return response.status === NOT_MODIFIED;
+      if (response.status === NOT_MODIFIED) return null;
+      if (!response.ok) return failureOf(response);
       this.#take(await response.text(), response.headers.get("etag"));
-      return true;
+      return null;
     } catch {
-      return false;
+      return UNANSWERED;
     }
   }
 
@@ -119,9 +121,8 @@ export class HallFollower {
     this.#timer = setTimeout(() => whenVisible().then(() => this.refresh()), delay);
   }
 
-  #noteConnection(request, isAnswered) {
-    if (isAnswered) this.#lost.delete(request);
-    else this.#lost.add(request);
-    sayIfLost(this.#lost.size > 0);
+  #noteFailure(request, failure) {
+    this.#failures[request] = failure;
+    showFailure(this.#failures.stage ?? this.#failures.screen);
   }
 }

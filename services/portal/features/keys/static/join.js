@@ -3,7 +3,7 @@
 import { askOwnCode, chosenCode, finishCode, keyFields, nameCode } from "./code_form.js";
 import { fetchInTime } from "./deadline.js";
 import { Refused } from "./faults.js";
-import { sayIfLost } from "./following.js";
+import { failureOf, showFailure } from "./following.js";
 import { oneTimeSigner, referenceOf, secretOf } from "./invitation_link.js";
 import { checkCode } from "./key_line.js";
 import { freeKid, holderLabel, slugOf } from "./key_names.js";
@@ -31,7 +31,8 @@ async function findInvitation() {
     const response = await fetchInTime(address).catch(() => null);
     const found = response?.ok ? await response.json().catch(() => null) : null;
     const isAnswered = found !== null || response?.status === 404;
-    sayIfLost(!isAnswered);
+    if (isAnswered) showFailure(null);
+    else showFailure(failureOf(response));
     if (found !== null) return found;
     if (isAnswered) misses += 1;
   }

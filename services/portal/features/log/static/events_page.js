@@ -1,17 +1,20 @@
 /** The newest page of the list of events follows the log, without moving the reader's focus or her place on the page. */
 
 import { follow } from "./following.js";
-import { followStatus, showListed } from "./services_diagram.js";
+import { followStatus, markService, showServices } from "./services_diagram.js";
 
 const controls = document.getElementById("following");
-const pauseButton = document.getElementById("pause");
+const liveSwitch = document.getElementById("pause");
 const list = document.getElementById("events");
 const body = list.querySelector("tbody");
 const earlier = document.getElementById("earlier");
 /** Each row's markup as the server sent it, by position. The reader may have expanded a part of the row since. */
 const sent = new Map([...body.rows].map((row) => [row.dataset.position, row.innerHTML]));
 let isPaused = false;
-let isConnected = true;
+/** How the last poll failed, or null. */
+let failure = null;
+/** The position up to which reporting is known to have read. */
+let listed = Number(controls.dataset.position);
 /** The newest update that the page does not show yet. */
 let pending = null;
 
@@ -24,11 +27,23 @@ function keepPlace(change) {
   if (scrollY > 0) scrollBy(0, anchor.getBoundingClientRect().top - before);
 }
 
+function chooseState() {
+  if (isPaused) return "paused";
+  const { trouble, stalled } = showServices({ listed, hasListFailed: failure !== null });
+  const names = document.getElementById("stalled");
+  // A screen reader would repeat the sentence after each assignment.
+  if (names.textContent !== stalled.join(", ")) names.textContent = stalled.join(", ");
+  if (failure !== null) return failure;
+  if (pending !== null) return "held";
+  return trouble ?? "live";
+}
+
 function showState() {
-  let state = "live";
-  if (isPaused) state = "paused";
-  if (!isConnected) state = "lost";
-  for (const line of controls.querySelectorAll("[data-state]")) line.hidden = line.dataset.state !== state;
+  keepPlace(() => {
+    const state = chooseState();
+    for (const line of controls.querySelectorAll("[data-state]")) line.hidden = line.dataset.state !== state;
+    controls.dataset.shown = state;
+  });
 }
 
 const isUnchanged = (row) => sent.get(row.dataset.position) === row.innerHTML;
@@ -52,7 +67,10 @@ function mergeRows(rows) {
   const markups = rows.map((row) => [row.dataset.position, row.innerHTML]);
   for (const [index, row] of rows.entries()) {
     if (kept.has(row.dataset.position)) continue;
-    row.classList.toggle("arrived", !sent.has(row.dataset.position));
+    if (!sent.has(row.dataset.position)) {
+      row.classList.add("arrived");
+      markService(row.dataset.service);
+    }
     body.insertBefore(row, body.rows[index] ?? null);
   }
   sent.clear();
@@ -73,9 +91,11 @@ function showPending() {
   if (pending === null || isPaused) return;
   const { fresh, position } = pending;
   const rows = [...fresh.querySelector("tbody").rows];
-  if (wouldDisturb(rows)) return;
+  const isNews = rows.length !== sent.size || !rows.every(isUnchanged);
+  if (isNews && wouldDisturb(rows)) return;
   pending = null;
-  if (rows.length === sent.size && rows.every(isUnchanged)) return;
+  showState();
+  if (!isNews) return;
   keepPlace(() => {
     mergeRows(rows);
     for (const id of ["latest", "earlier"]) {
@@ -84,15 +104,18 @@ function showPending() {
     list.hidden = rows.length === 0;
     document.getElementById("no-events").hidden = !list.hidden;
     correctFooter(position);
-    showListed(position);
   });
 }
 
-pauseButton.addEventListener("click", () => {
+liveSwitch.addEventListener("click", () => {
   isPaused = !isPaused;
-  pauseButton.textContent = pauseButton.dataset.pause;
-  if (isPaused) pauseButton.textContent = pauseButton.dataset.resume;
+  liveSwitch.setAttribute("aria-checked", String(!isPaused));
+  showPending();
   showState();
+});
+document.getElementById("show-held").addEventListener("click", () => {
+  liveSwitch.focus();
+  scrollTo(0, 0);
   showPending();
 });
 addEventListener("scroll", showPending, { passive: true });
@@ -100,17 +123,17 @@ addEventListener("scroll", showPending, { passive: true });
 addEventListener("focusout", () => setTimeout(showPending));
 
 controls.hidden = false;
-followStatus((change) => {
-  if (!isPaused) keepPlace(change);
-});
+followStatus(showState);
 follow(controls.dataset.address, {
-  after: Number(controls.dataset.position),
+  after: listed,
   onPart({ html, position }) {
     pending = { fresh: new DOMParser().parseFromString(html, "text/html"), position };
+    listed = position;
     showPending();
+    showState();
   },
-  onConnection(isAnswered) {
-    isConnected = isAnswered;
-    keepPlace(showState);
+  onFailure(kind) {
+    failure = kind;
+    showState();
   },
 });

@@ -5,7 +5,7 @@ import { tellKey } from "./key_state.js";
 import { UnreadableError } from "./log_follower.js";
 import { sentences } from "./problems.js";
 import { FINGERPRINT_LENGTH } from "./trustee_seat.js";
-import { connect, requireSigner, SignedOut } from "./trustee_site.js";
+import { connect, ErrorAnswer, requireSigner, SignedOut } from "./trustee_site.js";
 import { keepAwake } from "./wake_lock.js";
 
 const EVERY_MS = 1000;
@@ -105,6 +105,8 @@ async function advance(card, seat) {
 function showError(card, error) {
   if (error instanceof SignedOut) {
     fill(card, "problem", words.signIn);
+  } else if (error instanceof ErrorAnswer) {
+    fill(card, "problem", words.serverError);
   } else if (error instanceof UnreadableError) {
     fill(card, "problem", words.offline);
   } else if (error instanceof Unanswered) {

@@ -14,6 +14,9 @@ const TIMEOUT_SECONDS = 60;
 /** Nobody who may sign for this office is signed in. As after any UnreadableError, the work can be tried again. */
 export class SignedOut extends UnreadableError {}
 
+/** The server answered, but with an error. */
+export class ErrorAnswer extends UnreadableError {}
+
 const archive = {
   // The server still answers for a partial tile after it has become full.
   has: () => false,
@@ -22,9 +25,9 @@ const archive = {
       const response = await fetchInTime(`/archive/${path}`, {}, TIMEOUT_SECONDS);
       if (response.status === 401 && !(await signInAgain())) throw new SignedOut();
       if (response.ok) return new Uint8Array(await response.arrayBuffer());
+      throw new ErrorAnswer(path);
     } catch (error) {
-      // A lost connection is handled like an error status.
-      if (error instanceof SignedOut) throw error;
+      if (error instanceof UnreadableError) throw error;
     }
     throw new UnreadableError(path);
   },

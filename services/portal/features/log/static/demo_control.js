@@ -1,0 +1,3 @@
+/** The events page's control for sending a sample: none. Only `thidua demo` answers this address with one. */
+
+export {};
