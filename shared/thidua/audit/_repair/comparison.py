@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pydantic import BaseModel
 
+from thidua.contracts.secret_ballots import SecretBallotsEvent
+
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator
 
@@ -19,6 +21,7 @@ if TYPE_CHECKING:
 class Exemption(Enum):
     SKIPPED = auto()
     UNORDERED = auto()
+    WITHOUT_SECRET_BALLOTS = auto()
 
 
 EXEMPT: Final = {
@@ -27,6 +30,9 @@ EXEMPT: Final = {
     "Cycle.declined": Exemption.UNORDERED,
     "PledgeConcluded.signed": Exemption.UNORDERED,
     "PledgeConcluded.declined": Exemption.UNORDERED,
+    # Authors decide what may be recorded on a unit's behalf, which a secret ballot's messages never may.
+    # All units' messages of one type share an item, so its author is merely whoever sent last.
+    "RecordingPermissions.authors": Exemption.WITHOUT_SECRET_BALLOTS,
     # A list of the recorded events in their order. Each one's decision is compared.
     "Cycle.last_signable": Exemption.SKIPPED,
     # A sentence that quotes a day of arrival. The finding itself is in the field "holds".
@@ -120,7 +126,14 @@ def _split_fields(pair: _Pair, names: list[str]) -> Iterator[_Pair]:
             continue
         if exemption is Exemption.UNORDERED and Counter(would) == Counter(has):
             continue
+        if exemption is Exemption.WITHOUT_SECRET_BALLOTS:
+            would = _without_secret_ballots(would)
+            has = _without_secret_ballots(has)
         yield _Pair(f"{pair.path}.{name}", would, has, is_stated)
+
+
+def _without_secret_ballots(items: Mapping[Any, object]) -> dict[Any, object]:
+    return {key: item for key, item in items.items() if not issubclass(key[0], SecretBallotsEvent)}
 
 
 def _field_names(value: Any) -> list[str] | None:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from thidua.audit._repair.log_tail import content_of
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterable
+    from collections.abc import Container, Iterable, Mapping
 
     from thidua.audit._causes import Cause
     from thidua.contracts import Event
@@ -76,31 +76,47 @@ def _in_first_order(by_time: list[FirstArrival]) -> list[FirstArrival]:
 
 
 def drop_repetitions(
-    arrivals: Iterable[FirstArrival], logged: Container[str]
+    arrivals: Iterable[FirstArrival], recorded: Container[str]
 ) -> list[FirstArrival]:
     """
     Return each lost event once, at its first arrival, in order of time.
 
-    A second restore also loses what was resent or entered again after the first. *logged* has the log's hashes.
+    A second restore also loses what was resent or entered again after the first.
+    *recorded* has the hashes of the events that the log has recorded.
     """
     first: dict[str, FirstArrival] = {}
+    # Two receipts for one arrival must not look like two branches.
+    each_once: dict[tuple[str, int], FirstArrival] = {}
     for arrival in sorted(arrivals, key=_time_and_position):
         first.setdefault(arrival.hash, arrival)
+        each_once.setdefault((arrival.hash, arrival.rx_ms), arrival)
+    branches = {
+        (arrival.hash, arrival.rx_ms): number
+        for number, branch in enumerate(split_into_branches(each_once.values()))
+        for arrival in branch.arrivals
+    }
     awaited: list[FirstArrival] = []
     distinct = []
     for arrival in first.values():
-        original = next((one for one in awaited if _is_entered_again(one, arrival)), None)
+        originals = (one for one in awaited if _is_entered_again(one, arrival, branches))
+        original = next(originals, None)
         if original is not None and arrival.refusal is None:
             awaited.remove(original)
             # The repetition may be lost and repeated in its turn.
             awaited.append(arrival)
             continue
         distinct.append(arrival)
-        if arrival.hash not in logged and arrival.refusal is None:
+        if arrival.hash not in recorded and arrival.refusal is None:
             awaited.append(arrival)
     return distinct
 
 
-def _is_entered_again(original: FirstArrival, later: FirstArrival) -> bool:
-    is_other_branch = original.restore.restored_ms <= later.rx_ms
+def _is_entered_again(
+    original: FirstArrival, later: FirstArrival, branches: Mapping[tuple[str, int], int]
+) -> bool:
+    # If a backup is restored twice, the first announcement is lost too. Only the positions then show that restore.
+    is_other_branch = (
+        original.restore.restored_ms <= later.rx_ms
+        or branches[original.hash, original.rx_ms] != branches[later.hash, later.rx_ms]
+    )
     return is_other_branch and content_of(original.payload) == content_of(later.payload)

@@ -94,7 +94,8 @@ class RepairReview:
         kept = min(restore.kept for restore in self._restores)
         self._tail = LogTail(log.tiles, kept, log.authentic.position, copies)
         self._names = office_names(log.authentic)
-        self._lost = drop_repetitions(self._list_lost_events(), self._tail.by_hash)
+        recorded = {one.hash for one in self._tail.by_hash.values() if one.refusal is None}
+        self._lost = drop_repetitions(self._list_lost_events(), recorded)
         self._lost_hashes = {arrival.hash for arrival in self._lost}
 
     def decide(self, *, is_of_one_office: bool) -> Repair:
