@@ -74,3 +74,24 @@ def test_an_event_may_be_entered_again_after_each_restore_of_the_same_backup(yea
     assert play.outcome_of(granted.act).decision == RECORDED
 
     assert audit_of(play, tmp_path).code == 0
+
+
+@pytest.mark.parametrize(
+    ("is_lost_entry", "has_receipt", "code"), [(True, False, 9), (True, True, 0), (False, False, 0)]
+)
+def test_withholding_the_text_at_a_lost_position_needs_a_receipt(
+    years, tmp_path, is_lost_entry, has_receipt, code
+):
+    year = years.ordinary
+    play = play_events(year, [year.last("report-submitted", "LCA")])
+    resend(play, *restore(play, play.size))
+    data = {"position": play.size + is_lost_entry, "reason": "Có thông tin cá nhân"}
+    act = Act(AUTHORITY, "thidua.units.text-withheld.v1", data, at("10-26 09:05"), AUTHORITY)
+    play.enter(act, act.time)
+    given = [one for one in held(play) if has_receipt or one.act is not act]
+
+    result = audit_of(play, tmp_path, given)
+
+    assert result.code == code
+    is_asked = any("Receipts are needed from Bộ Văn hóa" in text for text in result.findings)
+    assert is_asked == bool(code)

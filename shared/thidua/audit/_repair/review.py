@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from thidua._language import Language, both, in_language, join
 from thidua.audit._caveats import Caveat, Severity, affected_results
 from thidua.audit._repair import wording
+from thidua.audit._repair.citations import CITING_WORDS, cited_position
 from thidua.audit._repair.differences import (
     OtherResult,
     OtherState,
@@ -217,9 +218,18 @@ class RepairReview:
                     restore.kept < logged.position and logged.signed_ms < restore.restored_ms
                     for restore in self._restores
                 )
-            if is_needed:
+            if is_needed or self._cites_lost_position(logged):
                 unplaced.append(logged)
         return unplaced
+
+    def _cites_lost_position(self, logged: Logged) -> bool:
+        """Return whether an entry names a position that a restore has filled anew. If it was entered again, it means another event."""
+        if logged.word not in CITING_WORDS:
+            return False
+        event = self._tail.event_at(logged.position)
+        if event is None or (cited := cited_position(event)) is None:
+            return False
+        return any(loss.restore.kept < cited <= (loss.position or 0) for loss in self._losses)
 
     def _find_entries_signed_during_loss(self) -> list[Logged]:
         """Return the entries that arrived after the restore, but were signed while the first log still recorded events."""

@@ -75,8 +75,8 @@ def describe_obstacle(reason: str) -> str:
 def describe_request(offices: Iterable[str], positions: Sequence[int]) -> str:
     return fill(
         both(
-            "Cần thêm biên nhận của {0}: các mục {1} được ký trước khi khôi phục sổ, nên có thể đã đến sớm hơn thời điểm ghi trong sổ. Hãy đề nghị các cơ quan này cung cấp toàn bộ biên nhận rồi kiểm tra lại.",
-            "Receipts are needed from {0}: the entries {1} were signed before the restore, and may first have arrived earlier than the log says. Ask those offices for all their receipts, and verify again.",
+            "Cần thêm biên nhận của {0}: các mục {1} được ký trước khi khôi phục sổ hoặc nêu số thứ tự của một mục bị mất, nên có thể đã đến sớm hơn thời điểm ghi trong sổ. Hãy đề nghị các cơ quan này cung cấp toàn bộ biên nhận rồi kiểm tra lại.",
+            "Receipts are needed from {0}: the entries {1} were signed before the restore or name a lost entry's position, and may first have arrived earlier than the log says. Ask those offices for all their receipts, and verify again.",
         ),
         ", ".join(offices),
         _list_some([str(position) for position in positions], ", "),
