@@ -1,15 +1,11 @@
 """The commands that the demo prints, and those of the README and the manual, run against the demo itself."""
 
 import json
-import os
 import re
 import shlex
 import socket
 import subprocess
-import sys
 import textwrap
-from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -18,6 +14,7 @@ import pytest
 import redis
 
 from tests.support.paths import PUBLISHING_PAGE
+from tests.system.running_demo import ENVIRONMENT, run, running_demo
 from thidua.client.feed import Feed
 from thidua.log import Names
 from thidua.testing.waiting import wait_until
@@ -26,66 +23,14 @@ pytestmark = pytest.mark.system
 
 README = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
 LIBRARY = PUBLISHING_PAGE.with_name("library.md").read_text(encoding="utf-8")
-ENVIRONMENT = os.environ | {
-    "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
-}
 STEPS = ("thidua event ", "sed ", "thidua key rotate ")
 """The beginnings of the manual's commands that need nothing but a key and a running site."""
-
-
-@dataclass
-class Demo:
-    printed: str
-    output: Path
-
-    def after(self, label):
-        return re.search(rf"{label}:\s+(.+)", self.printed, re.IGNORECASE)[1]
-
-    def feed(self, event_type):
-        url = f"{self.after('for programs')}/v1/feed"
-        return httpx.get(url, params={"type": event_type}, trust_env=False).json()["events"]
 
 
 @pytest.fixture(scope="module")
 def demo(tmp_path_factory):
     with running_demo(tmp_path_factory.mktemp("demo")) as running:
         yield running
-
-
-@contextmanager
-def running_demo(folder, *options):
-    output = folder / "output"
-    environment = ENVIRONMENT | {"TMPDIR": str(folder)}
-    with (
-        output.open("w") as file,
-        subprocess.Popen(
-            ["thidua", "demo", "--port", "0", *options], env=environment, stdout=file, stderr=file
-        ) as process,
-    ):
-        try:
-            wait_until(
-                lambda: process.poll() is not None or "Ctrl-C" in output.read_text(),
-                output.read_text,
-            )
-            assert process.poll() is None, output.read_text()
-            yield Demo(output.read_text(), output)
-        finally:
-            process.terminate()
-
-
-def run(command, folder=None, *, fails=False):
-    done = subprocess.run(
-        command,
-        shell=True,
-        cwd=folder,
-        env=ENVIRONMENT,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert bool(done.returncode) == fails, (command, done.stdout, done.stderr)
-    assert "Traceback" not in done.stderr
-    return done.stderr if fails else done.stdout
 
 
 def test_the_demos_grant_does_not_move_the_clock(demo):

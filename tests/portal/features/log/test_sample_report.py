@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests.system.test_examples import run, running_demo
+from tests.system.running_demo import run, running_demo
 
 pytestmark = pytest.mark.page
 
