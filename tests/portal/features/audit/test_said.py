@@ -45,9 +45,9 @@ async def test_an_entry_is_told_member_by_member_in_the_words_of_its_form(
     assert english in (await client.get(f"/en/su-kien/{at}")).text
 
 
-async def test_what_only_programs_read_stands_in_the_folds_alone(
+async def test_what_only_programs_read_stands_in_the_folds_and_the_cloud_event_alone(
     client: httpx.AsyncClient,
 ) -> None:
     text = (await client.get(f"/su-kien/{position_of('key-registered')}")).text
-    assert "spki" not in re.sub(r"<details.*?</details>", "", text, flags=re.DOTALL)
+    assert "spki" not in re.sub(r"<details.*?</details>|<pre.*?</pre>", "", text, flags=re.DOTALL)
     assert "spki" in text
