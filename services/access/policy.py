@@ -53,6 +53,7 @@ POLICY: Final = (
     AccessRule(
         AccessLevel.OPEN, "/bo-phieu /bo-phieu/*.html /bo-phieu/*.js /bo-phieu/*.css", _READ
     ),
+    AccessRule(AccessLevel.OPEN, "/bo-phieu/*/*.js", _READ),
     AccessRule(AccessLevel.OPEN, "/bo-phieu/*.svg /v1/event-types/** /v1/refusals/**", _READ),
     AccessRule(AccessLevel.OPEN, "/v1/openapi.json /v1/door/openapi.json /v1/asyncapi.json", _READ),
     # The door.

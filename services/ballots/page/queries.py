@@ -5,9 +5,13 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final, Literal
 
+from services.ballots.domain.secret_ballots.drafting import voting_round_number
 from services.ballots.page.setup import (
+    CREDENTIAL_DIGITS,
     BallotBoxVote,
+    BallotProgress,
     BallotSetup,
+    OtherBallot,
     RunningBallot,
     VoteLookup,
     Voter,
@@ -20,7 +24,7 @@ from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import trustees_of
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
     from datetime import date, datetime
 
     from services.ballots.domain.secret_ballots.elections import Election
@@ -58,7 +62,7 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
         subject=subject,
         ballot=name,
         matter=_question_labels(registry, subject, election.draft.about),
-        state="closed" if election.is_voided else _ballot_status_for_page(ballot),
+        state=_election_status(election, ballot),
         clock=clock,
         closes=None if ballot is None else ballot.closes,
         repeat=parameters["x_revote"],
@@ -84,6 +88,40 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
         cluster=_cluster_and_year(registry, subject),
         root_spki=next((key.spki for key in fold.registry(fold.root_authority).keys.values()), ""),
     )
+
+
+def find_progress(fold: Folded[Cycle], subject: str, name: str) -> BallotProgress | None:
+    """Return the present state of the secret ballot *name*, or ``None`` if :func:`find_setup` would."""
+    if subject not in fold.subjects():
+        return None
+    cycle = fold.cycle(subject)
+    election = cycle.elections.get(name)
+    if election is None or election.fixed is None:
+        return None
+    ballot = cycle.ballots.get(name)
+    others = _running_ballots_of_year(fold.registry(registry_of(subject)), cycle, subject)
+    return BallotProgress(
+        state=_election_status(election, ballot),
+        closes=ballot and ballot.closes,
+        credentials={unit: key[-CREDENTIAL_DIGITS:] for unit, key in election.credentials.items()},
+        votes={unit: len(votes) for unit, votes in election.votes.items()},
+        others=[other for other in others if other.ballot != name],
+    )
+
+
+def _running_ballots_of_year(
+    registry: Registry, cycle: Cycle, subject: str
+) -> Iterator[OtherBallot]:
+    for name, ballot in cycle.ballots.items():
+        if ballot.state == _OPEN_STATE:
+            matter = _question_labels(registry, subject, ballot.about)
+            yield OtherBallot(name, matter, ballot.round, "open", ballot.mode == "secret")
+    for name, election in cycle.elections.items():
+        is_fixed = election.fixed is not None
+        if is_fixed and _election_status(election, cycle.ballots.get(name)) == "registering":
+            matter = _question_labels(registry, subject, election.draft.about)
+            number = voting_round_number(election.draft, cycle)
+            yield OtherBallot(name, matter, number, "registering", is_secret=True)
 
 
 def find_running_ballots(fold: Folded[Cycle]) -> list[RunningBallot]:
@@ -131,6 +169,14 @@ def _find_vote_by_tracking_code(election: Election, tracker: str) -> BallotBoxVo
                 checked = tracker in election.checked
                 return BallotBoxVote(unit, vote.sequence, state, checked, vote.vote)
     return None
+
+
+def _election_status(
+    election: Election, ballot: Ballot | None
+) -> Literal["registering", "open", "closed"]:
+    if election.is_voided:
+        return "closed"
+    return _ballot_status_for_page(ballot)
 
 
 def _ballot_status_for_page(ballot: Ballot | None) -> Literal["registering", "open", "closed"]:

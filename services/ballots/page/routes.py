@@ -9,7 +9,7 @@ from pydantic import Field
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.access.readers import KeyDirectory
 from services.access.settings import AccessSettings
-from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
+from services.ballots.page.queries import find_progress, find_running_ballots, find_setup, find_vote
 from services.ballots.page.site import page_routes, respond_without_loading_state
 from thidua.clock import WallClock
 from thidua.deciding.log_index import datetime_from_ms
@@ -51,6 +51,12 @@ def build_voting_page_routes(
             return None
         return setup.to_json_dict(origin=origin, sandbox=sandbox, door_url=door_url)
 
+    def progress_json(subject: str, ballot: str) -> dict[str, Any] | None:
+        progress = find_progress(get_state().fold, subject, ballot)
+        if progress is None:
+            return None
+        return progress.to_json_dict()
+
     def vote_lookup_json(subject: str, ballot: str, tracker: str) -> dict[str, Any] | None:
         state = get_state()
         lookup = find_vote(state.fold, state.position, subject, ballot, tracker)
@@ -72,7 +78,7 @@ def build_voting_page_routes(
         return KeyDirectory([fold.registry(code) for code in authorities], now)
 
     routes = page_routes(
-        ballot_setup_json, vote_lookup_json, running_ballots_json, door_url, respond
+        ballot_setup_json, progress_json, vote_lookup_json, running_ballots_json, door_url, respond
     )
     return [
         (path, AccessControlMiddleware(route, access, build_key_directory))

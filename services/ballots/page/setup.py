@@ -14,6 +14,8 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key
 
 VERSION: Final = 2
+CREDENTIAL_DIGITS: Final = 16
+"""Enough of a public credential to notice that it was replaced."""
 VoteStatus: TypeAlias = Literal["counts", "replaced", "void"]
 """The status of a cast vote: counted, replaced by a later vote, or void."""
 
@@ -48,6 +50,42 @@ class RunningBallot:
             "state": self.state,
             "authority": self.authority,
             "cluster": self.cluster,
+        }
+
+
+@dataclass(frozen=True, slots=True)
+class OtherBallot:
+    """Another ballot of the same year that accepts registrations or votes."""
+
+    ballot: str
+    matter: tuple[str, str]
+    round: int
+    state: Literal["registering", "open"]
+    is_secret: bool
+
+
+@dataclass(frozen=True, slots=True)
+class BallotProgress:
+    """
+    The part of a ballot's setup that changes, which every open page asks for every few seconds.
+
+    It is the same for all voters. ``credentials`` has the last digits of each registered unit's public credential.
+    """
+
+    state: Literal["registering", "open", "closed"]
+    closes: datetime | None
+    credentials: Mapping[str, str]
+    votes: Mapping[str, int]
+    others: Sequence[OtherBallot]
+
+    def to_json_dict(self) -> dict[str, Any]:
+        """Return the JSON object that the voting page reads."""
+        return {
+            "state": self.state,
+            "closes": self.closes and format_instant(self.closes),
+            "credentials": dict(self.credentials),
+            "votes": dict(self.votes),
+            "others": [asdict(other) for other in self.others],
         }
 
 

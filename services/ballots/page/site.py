@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import re
+from base64 import b64encode
 from collections.abc import Awaitable, Callable
 from functools import partial
+from hashlib import sha256
 from io import BytesIO
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
@@ -53,10 +55,13 @@ _MEDIA_TYPES: Final = {
 _METHODS: Final = ("GET", "HEAD")
 _TRACKER: Final = re.compile(r"[A-Za-z0-9+/]{43}")
 _MAX_ECHOED_LENGTH: Final = 64
+_LOADING_TURNS: Final = range(2, 6)
+"""The folders under which the page's loader asks for the scripts again, because a browser remembers a module that failed."""
 
 
 def page_routes(
     find: SetupFinder,
+    find_progress: SetupFinder,
     find_vote: VoteFinder,
     running: BallotLister,
     door_url: str,
@@ -73,10 +78,19 @@ def page_routes(
         (f"{ROOT}/{name}", _static_file_endpoint(name, content, headers))
         for name, content in static_files().items()
     ]
+    routes += [
+        (f"{ROOT}/{turn}/{path.removeprefix(f'{ROOT}/')}", endpoint)
+        for path, endpoint in routes
+        if path.endswith(".js")
+        for turn in _LOADING_TURNS
+    ]
     routes.append(
         (ROOT, _static_file_endpoint("index.html", static_files()["index.html"], headers))
     )
     routes.append((f"{ROOT}/cuoc.json", _ballot_setup_endpoint(find, headers, respond)))
+    routes.append(
+        (f"{ROOT}/dien-bien.json", _ballot_setup_endpoint(find_progress, headers, respond))
+    )
     routes.append((f"{ROOT}/hom.json", _vote_lookup_endpoint(find_vote, headers, respond)))
     routes.append((f"{ROOT}/cac-cuoc.json", _ballot_list_endpoint(running, headers)))
     routes.append((f"{ROOT}/ma-theo-doi.svg", _qr_code_endpoint(headers)))
@@ -85,9 +99,12 @@ def page_routes(
 
 def _security_headers(door_url: str) -> dict[str, str]:
     connect_sources = f"'self' {door_url}".strip()
+    page = (STATIC / "index.html").read_bytes()
+    loader = page.partition(b"<script>")[2].partition(b"</script>")[0]
+    loader_hash = b64encode(sha256(loader).digest()).decode()
     return {
         "content-security-policy": (
-            "default-src 'none'; script-src 'self'; worker-src 'self'; style-src 'self'; "
+            f"default-src 'none'; script-src 'self' 'sha256-{loader_hash}'; worker-src 'self'; style-src 'self'; "
             f"img-src 'self'; connect-src {connect_sources}; "
             "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
         ),

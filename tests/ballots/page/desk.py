@@ -8,11 +8,20 @@ from datetime import timedelta
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
-from services.ballots.page.setup import BallotBoxVote, BallotSetup, VoteLookup, Voter
+from services.ballots.page.setup import (
+    CREDENTIAL_DIGITS,
+    BallotBoxVote,
+    BallotProgress,
+    BallotSetup,
+    OtherBallot,
+    VoteLookup,
+    Voter,
+)
 from services.ballots.page.site import page_routes
 from tests.shared.browser.door import PROBLEM, Answer, Chains, Served, body_of, respond
 from tests.shared.voting.making import found
 from tests.support.clock import real_now
+from thidua.clock import parse_instant
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
 from thidua.deciding.registry import Key
 from thidua.refusals import Code, problem
@@ -48,6 +57,7 @@ class Desk(Served):
     requests: list[str] = field(default_factory=list)
     bodies: list[bytes] = field(default_factory=list)
     running: list[dict[str, Any]] = field(default_factory=list)
+    others: list[OtherBallot] = field(default_factory=list)
     missing: set[str] = field(default_factory=set)
     box: dict[str, BallotBoxVote] = field(default_factory=dict)
     """The votes in the ballot box, by tracker."""
@@ -61,7 +71,7 @@ class Desk(Served):
     def __post_init__(self) -> None:
         self._chains = Chains(self.keys, self._accept)
         self._routes = dict(
-            page_routes(lambda _subject, _ballot: self.setup, self._look, lambda: self.running, "")
+            page_routes(lambda *_: self.setup, self._progress, self._look, lambda: self.running, "")
         )
 
     def lose_the_next_answer(self) -> list[bytes]:
@@ -105,6 +115,16 @@ class Desk(Served):
         status, document = intercepted or self._chains.answer(scope["path"], body)
         payload = b"<html>" if document is None else json.dumps(document).encode()
         await respond(send, status, PROBLEM if status >= 400 else "application/json", payload)
+
+    def _progress(self, _subject, _ballot):
+        registered = [row for row in self.setup["roll"] if row["credential"]]
+        return BallotProgress(
+            self.setup["state"],
+            self.setup["closes"] and parse_instant(self.setup["closes"]),
+            {row["unit"]: row["credential"][-CREDENTIAL_DIGITS:] for row in registered},
+            {row["unit"]: row["votes"] for row in registered},
+            self.others,
+        ).to_json_dict()
 
     def _look(self, _subject: str, _ballot: str, tracker: str) -> dict[str, Any]:
         position = len(self.events) if self.read_to is None else self.read_to

@@ -6,12 +6,11 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.ballots.page.desk import desk
+from tests.ballots.page.voter import QUESTIONS, sign_in
 from tests.shared.browser.legible import legible
-from thidua.voting.questions import approve
 
 pytestmark = pytest.mark.page
 
-QUESTIONS = [approve("Flag?", ["A", "B"])]
 STORED = """async () => {
   const { everything } = await import("/bo-phieu/store.js");
   const records = await Promise.all(["ballots", "outbox", "receipts"].map(everything));
@@ -24,23 +23,6 @@ HELD_WORKER = """() => {
   const post = Worker.prototype.postMessage;
   Worker.prototype.postMessage = function (message) { window.encrypt = () => post.call(this, message); };
 }"""
-
-
-def sign_in(page, house, query=""):
-    page.goto(house.url + query)
-    key = house.keys["LCA/ban-phieu"]
-    known = {
-        "kid": "LCA/ban-phieu",
-        "source": "/units/LCA",
-        "alg": "ES256",
-        "use": "sign",
-        "spki": key.verifying_key.spki,
-    }
-    page.evaluate(
-        "async (given) => { await (await import('/bo-phieu/keys.js')).openKeyFile(...given); }",
-        ["goc", key.to_pem().decode(), "bốn từ dễ nhớ", [known]],
-    )
-    page.reload()
 
 
 def test_one_press_registers_and_a_press_during_encryption_casts_the_vote(page, tmp_path):

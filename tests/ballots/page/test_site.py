@@ -6,6 +6,8 @@ import asyncio
 import gzip
 import json
 import re
+from base64 import b64encode
+from hashlib import sha256
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -19,6 +21,7 @@ if TYPE_CHECKING:
 
 DOOR = "https://so.example.vn"
 FILES = static_files()
+[LOADER] = re.findall(rb"<script>(.*?)</script>", FILES["index.html"], re.DOTALL)
 
 
 def ask(path: str, query: str = "", *more: Any, method: str = "GET", found: Any = None) -> Any:
@@ -28,9 +31,7 @@ def ask(path: str, query: str = "", *more: Any, method: str = "GET", found: Any 
     async def send(message: dict[str, Any]) -> None:
         sent.append(message)
 
-    routes: dict[str, Any] = dict(
-        page_routes(lambda *_: found, lambda *_: found, list, DOOR, *more)
-    )
+    routes: dict[str, Any] = dict(page_routes(*[lambda *_: found] * 3, list, DOOR, *more))
     scope = {"type": "http", "method": method, "path": path, "query_string": query.encode()}
     asyncio.run(routes[path](scope, None, send))
     start, body = sent
@@ -61,7 +62,7 @@ def test_every_file_may_load_and_run_only_what_comes_from_here_and_talk_to_the_d
     )
     assert policy == {
         "default-src": "'none'",
-        "script-src": "'self'",
+        "script-src": f"'self' 'sha256-{b64encode(sha256(LOADER).digest()).decode()}'",
         "worker-src": "'self'",
         "style-src": "'self'",
         "img-src": "'self'",
@@ -80,7 +81,7 @@ def test_no_file_names_another_place_or_carries_script_or_style_in_its_markup(na
     assert re.findall(r"(?:https?:)?//[a-z0-9.-]+\.[a-z]{2,}", text) in ([], ["http://www.w3.org"])
     assert not re.search(r"innerHTML|outerHTML|insertAdjacentHTML|document\.write|\beval\(", text)
     if name.endswith(".html"):
-        assert re.findall(r"<script(?![^>]*\bsrc=)", text) == []
+        assert re.findall(r"<script(?![^>]*\bsrc=)", text) == ["<script"]
         assert not re.search(r"<style|\sstyle=|\son[a-z]+=", text)
 
 
@@ -93,14 +94,14 @@ def loaded(name: str, known: frozenset[str] = frozenset()) -> frozenset[str]:
     return known
 
 
-def test_the_whole_page_is_compressed_smaller_than_68_kb() -> None:
+def test_the_whole_page_is_compressed_smaller_than_73_kb() -> None:
     files = loaded("index.html")
     assert {"page.js", "worker.js", "sending.js", "page.css"} <= files
-    assert sum(len(gzip.compress(FILES[name])) for name in files) < 68_000
+    assert sum(len(gzip.compress(FILES[name])) for name in files) < 73_000
 
 
 def test_no_route_takes_anything_in() -> None:
-    for path, _ in page_routes(lambda *_: {}, lambda *_: {}, list, ""):
+    for path, _ in page_routes(*[lambda *_: {}] * 3, list, ""):
         for method in ("POST", "PUT", "DELETE", "PATCH"):
             assert ask(path, method=method)[0] == 405
 

@@ -5,7 +5,9 @@ from pathlib import Path
 from playwright.sync_api import Page, expect
 
 from tests.ballots.page.desk import UNITS, Desk
+from thidua.voting.questions import approve
 
+QUESTIONS = [approve("Flag?", ["A", "B"])]
 NAMES = ["Lào Cai (LCA)", "Hà Giang (HGI)", "Cao Bằng (CBG)", "Lạng Sơn (LSN)"]
 
 
@@ -35,3 +37,20 @@ def give(page: Page, house: Desk, folder: Path, unit: str = "LCA") -> None:
 def cast(page: Page) -> None:
     page.locator("#send").click()
     expect(page.locator("#done")).to_be_visible()
+
+
+def sign_in(page, house, query=""):
+    page.goto(house.url + query)
+    key = house.keys["LCA/ban-phieu"]
+    known = {
+        "kid": "LCA/ban-phieu",
+        "source": "/units/LCA",
+        "alg": "ES256",
+        "use": "sign",
+        "spki": key.verifying_key.spki,
+    }
+    page.evaluate(
+        "async (given) => { await (await import('/bo-phieu/keys.js')).openKeyFile(...given); }",
+        ["goc", key.to_pem().decode(), "bốn từ dễ nhớ", [known]],
+    )
+    page.reload()

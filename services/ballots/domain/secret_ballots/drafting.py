@@ -161,7 +161,7 @@ def finalise_election_parameters(
                 places=number_of_winners_allowed(
                     build_opening_event_from_draft(draft), context, cycle, question, seat
                 ),
-                round=_voting_round_number(draft, cycle),
+                round=voting_round_number(draft, cycle),
                 names={code: _current_unit_name(code, context) for code in draft.nominees},
             ),
             trustees.election_key(GROUP),
@@ -305,7 +305,8 @@ def _check_uuid_and_voter_roll(
     return None
 
 
-def _voting_round_number(draft: s.ElectionDrafted, cycle: Cycle) -> int:
+def voting_round_number(draft: s.ElectionDrafted, cycle: Cycle) -> int:
+    """Return the round of voting for which a secret ballot was drafted."""
     previous = cycle.ballots.get(draft.previous or "")
     ordered = previous.ordered if previous is not None else None
     return ordered.round if ordered is not None else 1

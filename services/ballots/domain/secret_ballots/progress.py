@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
-from services.ballots.domain.secret_ballots.drafting import units_at_hand
+from services.ballots.domain.secret_ballots.drafting import units_at_hand, voting_round_number
 from services.ballots.domain.secret_ballots.secret_count import decryption_deadline
 from services.ballots.domain.voting.opening import voter_roll
 
@@ -37,6 +37,7 @@ class SecretProgress:
     quorum: int
     closes_early: bool
     is_unused: bool
+    round: int
 
     @property
     def draft(self) -> ElectionDrafted:
@@ -194,6 +195,7 @@ def unfinished_ballots(
                 for question in rules.questions
             ),
             is_unused=is_over or any(_has_moved_on(item, draft) for item in agenda),
+            round=voting_round_number(draft, cycle),
         )
 
 

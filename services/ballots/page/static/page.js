@@ -9,14 +9,16 @@ import { browserWarning } from "./environment.js";
 import { Fault, Unanswered } from "./faults.js";
 import { openAmong } from "./keys.js";
 import { listing } from "./listing.js";
+import { followBallot, nameOf, pause, showDeadline, showNews } from "./progress.js";
 import { registering } from "./registering.js";
-import { leadBack, refuse, say, show } from "./screens.js";
+import { clear, leadBack, refuse, say, show } from "./screens.js";
 import { hasSession, renewSession } from "./session.js";
 import { FOREIGN, readSetup } from "./setup.js";
 import { chooseVoter, keptFor, membersHere } from "./voter.js";
-import { addressWith, at, inLanguage, BROKEN, CLOSED, decision, FOREIGN_KEY, holders, made, MALFORMED, moment, sitePage, tell, translatePage, UNREGISTERED } from "./words.js";
+import { addressWith, at, inLanguage, BROKEN, CLOSED, decision, FOREIGN_KEY, holders, made, MALFORMED, sitePage, translatePage, UNREGISTERED } from "./words.js";
 
 const SMALL_ROLL_SIZE = 9;
+const RETRY_MS = 2000;
 
 /** Whether the ballot is on the screen; from then on the voter's choices must not be lost to a redirect. */
 let isStarted = false;
@@ -41,6 +43,19 @@ async function fetchJson(address) {
   return document;
 }
 
+/** Call `request` until the service answers. */
+async function insist(request) {
+  for (;;) {
+    try {
+      return await request();
+    } catch (error) {
+      if (!(error instanceof Unanswered)) throw error;
+      say("Chưa lấy được dữ liệu cuộc bỏ phiếu. Trang tự thử lại.", "The ballot cannot be loaded just now. This page tries again.");
+      await pause(RETRY_MS);
+    }
+  }
+}
+
 /** Fetch and validate the ballot's current setup. */
 const fetchSetup = async () => readSetup(await fetchJson(`/bo-phieu/cuoc.json${location.search}`));
 
@@ -48,7 +63,7 @@ const fetchSetup = async () => readSetup(await fetchJson(`/bo-phieu/cuoc.json${l
 const fetchBox = (tracker) => fetchJson(`/bo-phieu/hom.json${location.search}&${new URLSearchParams({ ma: tracker })}`);
 
 function showHeader(setup) {
-  at("name").replaceChildren(inLanguage(setup.matter.vi, setup.matter.en));
+  at("name").replaceChildren(nameOf([setup.matter.vi, setup.matter.en], setup.election.bound.x_round));
   at("authority").textContent = setup.authority;
   at("cycle").textContent = setup.cluster;
   // The link to the ledger works only if the door and the pages share this origin.
@@ -56,7 +71,7 @@ function showHeader(setup) {
   at("ledger").href = sitePage(`/nam/${setup.subject}/bo-phieu/${setup.ballot}`);
   at("fingerprint").textContent = setup.fingerprint;
   at("sandbox").hidden = !setup.sandbox;
-  if (setup.closes) tell(at("closes"), `Nhận phiếu đến ${moment(setup.closes)}`, `Voting closes at ${moment(setup.closes)}`);
+  showDeadline(setup.closes);
 }
 
 function notes(setup) {
@@ -90,7 +105,7 @@ function showVoter(setup, members, voter) {
 }
 
 /** Show the first screen of an open or closed ballot. */
-async function showBallot(setup, voter) {
+async function showBallot(setup, voter, encrypting) {
   const showStart = () => {
     if (voter?.votes > 0) show("has-voted");
     else show("choose");
@@ -109,11 +124,11 @@ async function showBallot(setup, voter) {
     leadBack(true);
     refuse(CLOSED);
   } else if (voter?.credential === null) {
-    refuse(UNREGISTERED);
+    refuse(UNREGISTERED, "", { instead: true });
   } else {
     const stored = voter && (await keptFor(voter));
     if (voter !== null) showWhereCodeIs(stored.code);
-    setUpQuestions(setup, casting(setup, new Encrypting(), fetchSetup, check, { voter, keptCode: stored?.code }));
+    setUpQuestions(setup, casting(setup, encrypting ?? new Encrypting(), fetchSetup, check, { voter, keptCode: stored?.code }));
     if (voter?.votes === 0) say("Đơn vị chưa bỏ phiếu.", "Your unit has not voted yet.");
     showStart();
   }
@@ -157,6 +172,70 @@ function setUpQuestions(setup, confirm) {
   });
 }
 
+/** Show who votes on this device, and return that member, or null if it is not known. */
+async function findVoter(setup) {
+  // If the browser blocks storage, the page still finds votes, and signing explains the remedy.
+  const members = await membersHere(setup).catch(() => []);
+  const voter = chooseVoter(members);
+  showVoter(setup, members, voter);
+  return voter;
+}
+
+/** Show the ballot's first screen, and keep the page in step with the ballot. */
+async function follow(setup) {
+  let voter = await findVoter(setup);
+  let encrypting = null;
+  let checkRegistration = null;
+  say();
+  if (setup.state === "registering") {
+    encrypting = new Encrypting();
+    checkRegistration = await registering(setup, encrypting, fetchSetup, voter);
+  } else {
+    await showBallot(setup, voter);
+  }
+
+  async function leaveRegistration() {
+    const now = await fetchSetup();
+    // A press and the next progress may both have come here.
+    if (checkRegistration === null || now.state === "registering") return;
+    checkRegistration = null;
+    voter = await findVoter(now);
+    clear();
+    say();
+    await showBallot(now, voter, encrypting);
+  }
+
+  /** Make a `move`, unless she may be copying the voting code. A failure leaves it to the next progress. */
+  async function moveOn(move, news) {
+    const attempt = () => move().catch((error) => {
+      if (!(error instanceof Unanswered)) throw error;
+    });
+    if (at("registered").hidden || !at("made").open) {
+      await attempt();
+      return [];
+    }
+    const button = made("button", { type: "button" }, inLanguage("Tiếp tục", "Continue"));
+    button.addEventListener("click", async () => {
+      at("made").open = false;
+      showNews();
+      await attempt();
+    });
+    return [news, button];
+  }
+
+  await followBallot(setup, (progress) => {
+    if (checkRegistration === null) {
+      const hasVotedElsewhere = !at("choose").hidden && progress.votes[voter?.unit] > voter?.votes;
+      if (hasVotedElsewhere) return [inLanguage("Đơn vị vừa bỏ phiếu trên một máy khác.", "Your unit has just voted on another device.")];
+      return [];
+    }
+    if (progress.state !== "registering") return moveOn(leaveRegistration, inLanguage("Hòm phiếu đã mở.", "The ballot is open."));
+    const startAgain = checkRegistration(progress);
+    if (startAgain === null) return [];
+    return moveOn(startAgain, inLanguage("Mã này hết hiệu lực: đơn vị đã đăng ký trên máy khác.", "This code is void: your unit has registered on another device."));
+  });
+}
+
 async function begin() {
   say("Đang lấy dữ liệu cuộc bỏ phiếu…", "Loading the ballot…");
   if (!globalThis.isSecureContext || !globalThis.crypto?.subtle) {
@@ -170,10 +249,10 @@ async function begin() {
   let setup;
   try {
     if (!new URLSearchParams(location.search).has("phieu")) {
-      listing(await fetchJson("/bo-phieu/cac-cuoc.json"));
+      listing(await insist(() => fetchJson("/bo-phieu/cac-cuoc.json")));
       return say();
     }
-    setup = await fetchSetup();
+    setup = await insist(fetchSetup);
   } catch (error) {
     if (error instanceof Fault) return refuse(error.path === FOREIGN ? FOREIGN_KEY : MALFORMED, error.message, { instead: true });
     return refuse(["Không lấy được cuộc bỏ phiếu này.", "This ballot could not be loaded."], error.message, { instead: true });
@@ -182,13 +261,7 @@ async function begin() {
   const unlocked = hasSession() ? await openAmong(setup.keys) : null;
   if (unlocked !== null) await renewSession(setup.origin, unlocked);
   showHeader(setup);
-  // If the browser blocks storage, the page still finds votes, and signing explains the remedy.
-  const members = await membersHere(setup).catch(() => []);
-  const voter = chooseVoter(members);
-  showVoter(setup, members, voter);
-  say();
-  if (setup.state === "registering") return registering(setup, new Encrypting(), fetchSetup, voter);
-  return showBallot(setup, voter);
+  return follow(setup);
 }
 
 addEventListener("unhandledrejection", ({ reason }) => refuse(BROKEN, reason instanceof Error ? reason.name : ""));

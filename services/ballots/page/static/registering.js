@@ -8,32 +8,43 @@ import { keepCode, keptFor } from "./voter.js";
 import { at, tell, WRONG } from "./words.js";
 
 const CREDENTIAL_REGISTERED_TYPE = "thidua.ballots.credential-registered.v1";
-const EVERY_MS = 3000;
 
-/** Show that the unit is registered, and reload once the ballot opens or its code is replaced. */
-function awaitOpening({ unit, name }, { code, credential }, fetchSetup) {
-  at("registered-unit").textContent = name;
-  at("registered-unit").hidden = at("voter").textContent === name;
-  at("made-code").textContent = code;
-  show("registered");
-  let wasListed = false;
-  setInterval(async () => {
-    // She may be copying the code.
-    if (at("made").open) return;
-    const now = await fetchSetup().catch(() => null);
-    if (now === null) return say("Mất kết nối: hòm phiếu có thể đã mở. Trang tự thử lại.", "No connection: the ballot may have opened. This page tries again.");
-    say();
-    const isListed = now.roll.get(unit).credential === credential;
-    if (now.state !== "registering" || (wasListed && !isListed)) location.reload();
-    wasListed = isListed;
-  }, EVERY_MS);
-}
-
-/** Set up and show the registration screen. `voter` is the member at this device, if that is known. */
+/**
+ * Set up and show the registration screen. `voter` is the member at this device, if that is known.
+ *
+ * Return a function that takes the ballot's progress, and returns how to leave a code that another device has replaced, or null.
+ */
 export async function registering(setup, encrypting, fetchSetup, voter) {
   /** The registered credential whose replacement she was warned of. */
   let warnedOf = null;
   let pending = null;
+  /** The unit and the credential that this device has registered, and whether the service has listed it. */
+  let registered = null;
+
+  function showRegistered({ unit, name }, { code, credential }) {
+    registered = { unit, credential, wasListed: false };
+    at("registered-unit").textContent = name;
+    at("registered-unit").hidden = at("voter").textContent === name;
+    at("made-code").textContent = code;
+    show("registered");
+  }
+
+  async function startAgain() {
+    const member = (await fetchSetup()).roll.get(registered.unit);
+    registered = null;
+    pending = null;
+    warnOfReplacing(member);
+    show("register");
+  }
+
+  function checkRegistration({ credentials }) {
+    if (registered === null) return null;
+    const listed = credentials[registered.unit];
+    const isListed = listed !== undefined && registered.credential.endsWith(listed);
+    registered.wasListed ||= isListed;
+    if (registered.wasListed && !isListed) return startAgain;
+    return null;
+  }
 
   function warnOfReplacing({ credential }) {
     warnedOf = credential;
@@ -53,10 +64,8 @@ export async function registering(setup, encrypting, fetchSetup, voter) {
     if (signer === null) return;
     const now = await fetchSetup();
     const member = now.roll.get(signer.unit);
-    if (now.state !== "registering") {
-      location.reload();
-      return;
-    }
+    // The page moves on with the ballot's next progress.
+    if (now.state !== "registering") return;
     if (pending?.unit !== member.unit) {
       if (member.credential !== null && member.credential !== warnedOf) {
         warnOfReplacing(member);
@@ -68,17 +77,9 @@ export async function registering(setup, encrypting, fetchSetup, voter) {
     await signAndSend({ door: setup.door, origin: setup.origin, event: pending.event }, signer);
     say();
     at("enrol").reset();
-    awaitOpening(member, pending.made, fetchSetup);
+    showRegistered(member, pending.made);
   }
 
-  if (voter?.credential) {
-    const { code } = await keptFor(voter);
-    if (code) {
-      awaitOpening(voter, { code, credential: voter.credential }, fetchSetup);
-      return;
-    }
-    warnOfReplacing(voter);
-  }
   keyField("enrol-key", setup);
   onSubmit("enrol", "enrol-send", async () => {
     clear();
@@ -89,5 +90,12 @@ export async function registering(setup, encrypting, fetchSetup, voter) {
       refusal(error);
     }
   });
-  show("register");
+  const stored = voter?.credential && (await keptFor(voter));
+  if (stored?.code) {
+    showRegistered(voter, { code: stored.code, credential: voter.credential });
+  } else {
+    if (voter?.credential) warnOfReplacing(voter);
+    show("register");
+  }
+  return checkRegistration;
 }
