@@ -72,6 +72,11 @@ def units_yet_to_sign(state: State, subject: str, at: datetime) -> tuple[str, ..
     return tuple(unit for unit in members if unit not in cycle.responded_units)
 
 
+def has_signed(state: State, subject: str, unit: str) -> bool:
+    """Return whether a unit has signed a cycle's pledge."""
+    return unit in unwrap(state).cycle(subject).signed
+
+
 def may_report_results(state: State, subject: str, unit: str, at: datetime) -> bool:
     """Return whether a unit has signed a pledge that is in force."""
     fold = unwrap(state)

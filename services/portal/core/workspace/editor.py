@@ -595,6 +595,11 @@ class YearEditor:
         for cell in cells:
             if cell.key and cell.value is None:
                 message = self.t("Cần điền ô này.", "This has to be filled in.")
+                if cell.lock_reason:
+                    message = self.t(
+                        f"Ô này còn trống, và bên có thẩm quyền phải ghi trước. {cell.lock_reason}",
+                        f"This is still blank, and another office must record it first. {cell.lock_reason}",
+                    )
                 self._state.errors.setdefault(cell.key, ErrorMessage(message))
         return all(cell.value is not None for cell in cells)
 

@@ -9,6 +9,7 @@ from fastapi import APIRouter, Header, Query, Request, Response
 from fastapi.responses import HTMLResponse, JSONResponse, RedirectResponse
 
 from services.access.guard import READER
+from services.pledges import queries as pledges
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.held_keys import held_authority_kid
 from services.portal.core.desk.request_context import POLICY, ROOT, DeskPages, read_form
@@ -247,6 +248,8 @@ class _ConferencePage(DeskPages):
             is_absent=has_attendance
             and request.code in set(screen.state.members) - screen.conference.attending,
             own_votes=own_votes(screen),
+            has_signed_pledge=screen.next_year.opened
+            and pledges.has_signed(ledger.pledges, screen.next_year.subject, request.code),
             leaves_at=time_to_vote_after_leaving(screen),
             signer=request.source,
             shown_position=min(ledger.position, request.read.position),

@@ -98,7 +98,12 @@ def choose_headline(
     item = agenda.current or agenda.expected
     if item is None:
         return Headline()
+    is_prepared = any(secret.draft.about == item.key for secret in secrets)
     if announcement and item.key not in announcement.items_since:
+        # No entry says that an item was postponed, but the units' acts show where the conference is.
+        if PLEDGE in announcement.items_since and not (agenda.is_chosen or is_prepared):
+            pledge = next(one for one in agenda.items if one.key == PLEDGE)
+            return Headline(title=pledge.title, awaited=offices_awaited_by_pledge(screen))
         result = announcement.result
         if result.about == item.key or not agenda.is_chosen:
             if result.ballot:

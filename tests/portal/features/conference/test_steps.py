@@ -8,13 +8,14 @@ from tests.portal.features.conference.hall import (
     half_a_minute_later,
     hands,
     open_first_vote,
+    part,
     plan,
     ranked_cluster,
     shown,
     signed_in,
     take,
 )
-from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, text_of
+from tests.portal.features.workspace.office import CYCLE, RANKED, THIS_YEAR, new_cluster, text_of
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.clock import LAST_YEAR
 from thidua.contracts import ballots as b
@@ -123,6 +124,39 @@ async def test_a_postponed_pledge_is_signed_after_the_closing(authority):
         assert events["pledge-drafted"]["theme"] == f"Giao ước thi đua năm {LAST_YEAR + 1}"
         assert len(events["pledge-drafted"]["targets"]) == 1
         assert [*await take(authority.unit("DD"))] == ["pledge-signed"]
+
+
+async def test_the_hall_shows_the_pledge_that_is_signed_after_a_postponed_election(authority):
+    chair = authority.unit("AA")
+    member = authority.unit("DD")
+    await take(chair)
+    await take(authority, {"basis": "Kế hoạch số 3/KH-UBND"})
+    await take(chair, item="chair")
+    await take(chair, hands("CC"))
+    with half_a_minute_later():
+        await take(chair)
+        await take(authority.unit("CC"))
+        assert "đã ký giao ước" not in await part(member, "own")
+
+        await take(member)
+
+        assert f"Giao ước năm {LAST_YEAR + 1}" in await part(chair, "stage", "?chieu=1")
+        assert f"Đơn vị mình đã ký giao ước năm {LAST_YEAR + 1}" in await part(member, "own")
+
+
+async def test_a_review_that_needs_a_locked_cell_says_who_must_act_first(authority):
+    chair = authority.unit("AA")
+    await take(chair)
+    await take(authority, {"basis": "Kế hoạch số 3/KH-UBND"})
+    await take(chair, item="chair")
+    await take(chair, hands("CC"))
+    with half_a_minute_later():
+        await take(chair)
+        draft = {"quy-che/nhu-nam-truoc": "yes"}
+        said = str(await authority.unit("CC").obstacles(draft, THIS_YEAR))
+    assert "phải ghi trước. Chỉ cơ quan chủ trì sửa được" in said
+    assert "Cần điền" not in said
+    assert "Cần sửa" not in said
 
 
 @pytest.fixture

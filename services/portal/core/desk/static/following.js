@@ -79,6 +79,8 @@ async function poll(address, after, tag, wait) {
  * - `onFailure` receives `UNANSWERED` or `ERROR` when the page must say that it is out of date, and null after a success.
  */
 export async function follow(address, { after = 0, onPart, onExpiry = () => {}, onFailure }) {
+  // The footer describes the page as it was built.
+  document.getElementById("figures-as-of")?.setAttribute("hidden", "");
   let position = after;
   let tag = "";
   let wait = WAIT_SECONDS;

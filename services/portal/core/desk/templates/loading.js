@@ -1,6 +1,6 @@
 /**
  * An inline script, which a dropped connection cannot lose, that retries scripts that failed to load and
- * keeps what the user enters meanwhile.
+ * keeps what the user enters meanwhile. Until they have loaded, the buttons that need them are disabled.
  *
  * Browsers may cache a failed load; a different URL makes them refetch the script and all its imports.
  */
@@ -36,6 +36,32 @@
     lost.clear();
   }
 
+  // A press before its script listens would be lost. The scripts own the attribute "disabled", so this uses another.
+  const SCRIPTED = "button[type=button], form:not([action], [method]) button";
+  const held = new Set();
+  const watcher = new MutationObserver(() => {
+    for (const button of document.querySelectorAll(SCRIPTED)) {
+      if (button.hasAttribute("aria-disabled")) continue;
+      button.setAttribute("aria-disabled", "true");
+      held.add(button);
+    }
+  });
+  watcher.observe(document.documentElement, { childList: true, subtree: true });
+  document.addEventListener("click", (event) => {
+    if (!held.has(event.target.closest?.("button"))) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  }, true);
+
+  const unloaded = () => [...document.querySelectorAll("script[type=module]")].map(nameOf).filter((name) => !loaded.has(name));
+
+  function releaseButtons() {
+    if (unloaded().length > 0) return;
+    watcher.disconnect();
+    for (const button of held) button.removeAttribute("aria-disabled");
+    held.clear();
+  }
+
   const entered = new WeakMap();
   document.addEventListener("input", ({ target }) => {
     if (target.type === "radio") for (const other of document.getElementsByName(target.name)) entered.delete(other);
@@ -59,13 +85,13 @@
     if (!isOurs(target)) return;
     loaded.add(nameOf(target));
     waiting.delete(nameOf(target));
+    releaseButtons();
     show();
   }, true);
   document.addEventListener("DOMContentLoaded", show);
   addEventListener("online", again);
   setTimeout(() => {
-    const late = [...document.querySelectorAll("script[type=module]")].map(nameOf).filter((name) => !loaded.has(name));
-    for (const name of late) waiting.add(name);
+    for (const name of unloaded()) waiting.add(name);
     show();
   }, SLOW_MS);
 })();

@@ -77,9 +77,8 @@ function mergeRows(rows) {
   for (const [position, markup] of markups) sent.set(position, markup);
 }
 
-/** Correct the footer, which describes the list as it was when the page was built. */
+/** Correct the footer's link, which names the list as it was when the page was built. */
 function correctFooter(position) {
-  document.getElementById("figures-as-of").hidden = true;
   const link = document.getElementById("link-then");
   if (link === null) return;
   const url = new URL(link.value);
