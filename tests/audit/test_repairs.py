@@ -137,7 +137,7 @@ def test_a_lost_upload_and_a_moved_date_are_named_in_the_warning(year, audit):
     code, kind, text = audit(operator)
 
     assert (code, kind) == (0, "repair-replayed")
-    assert "No receipt was given for 1 of the lost entries" in text
+    assert "Further lost entries (1) were NOT examined" in text
     assert "of 1 April 2020 now counts from 2 April 2020" in text
     assert "Keep the receipts" in text
 

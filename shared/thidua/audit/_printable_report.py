@@ -234,7 +234,7 @@ def _list_attention(found: Verified) -> list[str]:
     if any(check.overtaken for check in found.papers):
         vi = "Phần V nêu từng nội dung khen thưởng trên văn bản mà sổ nay ghi khác."
         remarks.append(both(vi, "Part V has each award on a paper that the log now has otherwise."))
-    if count := sum(caveat.count for caveat in reported_findings(found)):
+    if count := len(reported_findings(found)):
         vi = f"Có {count} điểm cần xác minh thêm, nêu tại phần III."
         remarks.append(both(vi, f"Part III has findings to follow up ({count})."))
     if count := sum(check.rebuilt is None for check in found.papers):

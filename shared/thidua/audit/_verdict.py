@@ -64,9 +64,9 @@ def format_answer(verified: Verified, *, lists_warnings: bool = True) -> str:
         format_verdict(verified),
         concat(both("Chưa chứng minh được", "Not proven"), ": ", unproven, "."),
     ]
-    warnings = sum(caveat.count for caveat in verified.caveats)
+    warnings = len(verified.caveats)
     if not lists_warnings:
-        warnings = sum(caveat.count for caveat in reported_findings(verified))
+        warnings = len(reported_findings(verified))
     if warnings and not lists_warnings:
         vi = f"Hãy đọc {warnings} điểm cần xác minh trong báo cáo."
         sentences.append(both(vi, f"Read the warnings in the report ({warnings})."))

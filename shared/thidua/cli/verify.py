@@ -387,7 +387,7 @@ def _format_success(verified: Verified) -> str:
         f"ĐÚNG: {verified.size} mục, các phép kiểm đã chạy đều đạt",
         "Every check that had input passed",
     )
-    if warnings := sum(caveat.count for caveat in verified.caveats):
+    if warnings := len(verified.caveats):
         vi += f"; {warnings} cảnh báo ở trên dựa vào lời bên vận hành"
         en += f"; warnings above that rest on the operator's word: {warnings}"
     if schema_refusals := verified.counts.get("said"):

@@ -124,5 +124,5 @@ def test_a_lost_day_that_is_resent_in_the_wrong_order_passes_the_audit(tmp_path)
 
     [page] = (tmp_path / "audit").glob("bao-cao-*")
     text = page.read_text(encoding="utf-8")
-    assert "The events that the restore lost (3) were replayed in their first order" in text
-    assert "No receipt was given for 1 of the lost entries" in text
+    assert "The lost events that the receipts show (3) were replayed in their first order" in text
+    assert "Further lost entries (1) were NOT examined" in text

@@ -302,6 +302,7 @@ class RepairReview:
         if outcome.unfilled:
             text = join(" ", [text, wording.describe_unfilled(outcome.unfilled)])
         if difference is None:
+            text = join(" ", [text, wording.KEEP_RECEIPTS])
             return Repair(self._caveat("repair-replayed", text), outcome.returned)
         kind = "repair-differs"
         if isinstance(difference, UnexplainedDecision):

@@ -87,8 +87,8 @@ def describe_success(count: int, moved: Sequence[str]) -> str:
     """Return what a replay without a difference has shown. *moved* names the events that now count from another day."""
     sentences = [
         both(
-            f"Đã xét lại {count} sự kiện bị mất khi khôi phục sổ theo thứ tự và thời điểm nhận ban đầu: mọi quyết định và kết quả đều trùng với sổ.",
-            f"The events that the restore lost ({count}) were replayed in their first order and at their first arrival: every decision and result is the same as in the log.",
+            f"Đã xét lại {count} sự kiện mà các biên nhận cho thấy bị mất khi khôi phục sổ, theo thứ tự và thời điểm nhận ban đầu: mọi quyết định và kết quả đều trùng với sổ.",
+            f"The lost events that the receipts show ({count}) were replayed in their first order and at their first arrival: every decision and result is the same as in the log.",
         )
     ]
     if moved:
@@ -97,13 +97,13 @@ def describe_success(count: int, moved: Sequence[str]) -> str:
             "These dates have moved, which has changed nothing so far",
         )
         sentences.append(concat(heading, ": ", _list_some(moved, "; "), "."))
-    return join(" ", [*sentences, KEEP_RECEIPTS])
+    return join(" ", sentences)
 
 
 def describe_unfilled(count: int) -> str:
     return both(
-        f"Có {count} mục bị mất không có biên nhận. Đó có thể là mục ghi nhận tệp tải lên, vốn không có biên nhận, hoặc sự kiện của một cơ quan chưa cung cấp biên nhận.",
-        f"No receipt was given for {count} of the lost entries. They may record uploads, which have none, or be events of an office that gave no receipts.",
+        f"Còn {count} mục bị mất CHƯA được xem xét vì không có biên nhận. Đó có thể là sự kiện của một cơ quan chưa cung cấp biên nhận, hoặc mục ghi nhận tệp tải lên, vốn không có biên nhận. Hãy bảo đảm mọi cơ quan đã cung cấp biên nhận.",
+        f"Further lost entries ({count}) were NOT examined, because they have no receipt. They may be events of an office that gave none, or records of uploads, which have none. Make sure that every office has given its receipts.",
     )
 
 
@@ -153,8 +153,8 @@ def _describe_decision(names: Mapping[str, str], difference: OtherDecision) -> s
     event, refusal, logged = difference
     if logged is None:
         sentence = both(
-            "{0} bị mất khi khôi phục sổ và chưa trở lại: lẽ ra được ghi nhận, nhưng sổ không có.",
-            "{0} was lost in the restore and has not come back: it would have been recorded, but is not in the log.",
+            "{0} bị mất khi khôi phục sổ và chưa trở lại: lẽ ra được ghi nhận, nhưng sổ không có. Đề nghị cơ quan đó gửi lại bằng cách mở Bàn làm việc hoặc chạy thidua outbox flush.",
+            "{0} was lost in the restore and has not come back: it would have been recorded, but is not in the log. Ask that office to resend it, by opening its desk or running thidua outbox flush.",
         )
         return fill(sentence, _name_event(names, event))
     sentence = both(
