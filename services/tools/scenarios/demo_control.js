@@ -11,14 +11,14 @@ const WORDS = {
     what: "Trình duyệt này sẽ đăng nhập với tư cách {name}, ký một báo cáo sơ kết và gửi đến cổng nhận.",
     send: "Ký và gửi",
     sending: "Đang ký và gửi…",
-    recorded: "Dịch vụ units đã ghi nhận báo cáo ở mục {position}.",
+    recorded: "Báo cáo đã được ghi vào sổ ở mục {position}.",
   },
   en: {
     open: "Send a sample report",
     what: "This browser will sign in as {name}, sign a half-year report and send it to the door.",
     send: "Sign and send",
     sending: "Signing and sending…",
-    recorded: "The service units recorded the report as entry {position}.",
+    recorded: "The report was recorded as entry {position}.",
   },
 }[document.documentElement.lang];
 

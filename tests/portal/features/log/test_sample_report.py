@@ -15,7 +15,7 @@ def test_two_presses_send_a_report_that_arrives_in_the_list(tmp_path, page):
         page.goto(f"{demo.after('for programs')}/en/su-kien")
         page.get_by_text("Send a sample report").click()
         page.get_by_role("button", name="Sign and send").click()
-        receipt = page.get_by_text("recorded the report as entry")
+        receipt = page.get_by_text("was recorded as entry")
         position = re.search(r"\d+", receipt.inner_text())[0]
         expect(page.locator(f'tr[data-position="{position}"]')).to_contain_text("report-submitted")
         page.close()
