@@ -99,10 +99,13 @@ def find_progress(fold: Folded[Cycle], subject: str, name: str) -> BallotProgres
     if election is None or election.fixed is None:
         return None
     ballot = cycle.ballots.get(name)
+    closes = None
+    if ballot is not None:
+        closes = ballot.closes
     others = _running_ballots_of_year(fold.registry(registry_of(subject)), cycle, subject)
     return BallotProgress(
         state=_election_status(election, ballot),
-        closes=ballot and ballot.closes,
+        closes=closes,
         credentials={unit: key[-CREDENTIAL_DIGITS:] for unit, key in election.credentials.items()},
         votes={unit: len(votes) for unit, votes in election.votes.items()},
         others=[other for other in others if other.ballot != name],
