@@ -330,7 +330,8 @@ async def test_a_reason_that_looks_like_a_day_breaks_no_page(
     for reason in reasons[:2]:
         assert reason in page.text
     assert re.findall(r"<script[^>]*>", page.text) == [
-        '<script type="module" src="/ban-lam-viec/tep/events_page.js">'
+        f'<script type="module" src="/ban-lam-viec/tep/{name}.js">'
+        for name in ("events_page", "demo_control")
     ]
     assert Page.read(page.text).faults == []
 
