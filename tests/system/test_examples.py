@@ -293,5 +293,5 @@ def test_the_manuals_program_publishes_and_reads_back(tmp_path):
 
 def test_the_demos_output_ends_with_the_address_and_one_command(demo):
     address, command = demo.printed.splitlines()[-2:]
-    assert address.endswith(f" {demo.after('for programs')}")
+    assert address.endswith(f" {demo.after('for programs')}/en")
     assert command.endswith("event send report.json)")

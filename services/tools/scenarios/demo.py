@@ -201,7 +201,6 @@ def _run(
             progress.say(both("Soạn các thư báo trong năm", "writing the year's mails"))
             start_preview(box)
             publisher_url = box.system.watch(lambda: create_publisher(box, folder, server))
-            box.system.watch(narrator.tell_new_entries)
             played.set()
             sample.offer(describe_browser_sample(box, folder))
             next_steps = describe_next_steps(
@@ -218,6 +217,8 @@ def _run(
         if remaining:
             typer.echo(describe_next_lines(remaining, language), err=True)
         if next_steps:
+            # Otherwise the entry that granted access to Redis would follow the address.
+            box.system.watch(narrator.tell_new_entries)
             typer.echo(next_steps, err=True)
             _tell_entries_until_interrupted(box, narrator)
     return outcome
