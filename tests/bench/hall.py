@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 import httpx
 
-from tests.bench.baseline import LAST_RELEASE, Baseline, start_interpreter
-from tests.bench.hall_phones import FollowingPhone, PollingPhone
+from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
+from tests.bench.hall_phones import Phone
 from tests.bench.serving import prepare_data_folder, serving, site_url, tree_cpu_seconds
 from tests.deploy.proxies import PROCESSES, nginx
 from tests.tools.scenarios.many_units import year_of
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     from tests.bench.figures import Report
 
 VOTING_SECONDS: Final = 10
-POLLING_RELEASES: Final = {"0.10.0"}
 _TIMEOUT_SECONDS: Final = 180
 _BROWSER_CONNECTIONS: Final = 6
 
@@ -65,7 +64,7 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
     ]
     assert len(publishers) == units
 
-    def hold(name, spawn, kind, *, is_public=False):
+    def hold(name, spawn, *, is_public=False):
         data = shutil.copytree(prepared, folder / name)
         signers = [
             Publisher(year.setup.origin, f"/units/{unit}", f"{unit}/1", key)
@@ -74,21 +73,16 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
         with serving(spawn, data, "--access", "members") as root, _entrance(data, is_public) as url:
             log = data / "logs" / "reporting.log"
             wait_until(lambda: b"self_checked" in log.read_bytes(), "the first check")
-            voting = _hold_roll_call(root, url, kind, signers, opening, vote, loads_pages=is_public)
+            voting = _hold_roll_call(root, url, signers, opening, vote, loads_pages=is_public)
             return asyncio.run(asyncio.wait_for(voting, _TIMEOUT_SECONDS))
 
-    versions = {
-        LAST_RELEASE: (baseline.spawn, FollowingPhone),
-        "now": (start_interpreter, FollowingPhone),
-    }
-    if LAST_RELEASE in POLLING_RELEASES:
-        versions[LAST_RELEASE] = (baseline.spawn, PollingPhone)
+    versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
     for run in range(runs):
         for version in reversed(versions) if run % 2 else versions:
-            costs[version].append(hold(f"{version}-{run}", *versions[version]))
+            costs[version].append(hold(f"{version}-{run}", versions[version]))
     _report_costs(report, units, *costs.values())
-    public = hold("public", *versions["now"], is_public=True)
+    public = hold("public", start_interpreter, is_public=True)
     report.add(
         "through nginx with TLS, answers 429 and 503", "requests", [public.refused], at_most=0
     )
@@ -96,17 +90,17 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
 
 
 def _report_costs(report, units, then, now):
-    for name, unit, field, compared, most in (
-        (f"hall of {units}, CPU of all processes", "s", "cpu", "cpu", 1),
-        ("result on every phone", "s", "result", "result", 1 / 3),
-        ("button to vote on every phone", "s", "button", "result", 1.6),
-        ("screens rendered", "pages", "pages", "pages", None),
+    for name, unit, field, most in (
+        (f"hall of {units}, CPU of all processes", "s", "cpu", MOST_GROWTH),
+        ("result on every phone", "s", "result", 0.75),
+        ("button to vote on every phone", "s", "button", 1.25),
+        ("screens rendered", "pages", "pages", None),
     ):
         figures = [getattr(cost, field) for cost in now]
         report.add(name, unit, figures)
         report.add(f"… of {LAST_RELEASE}", unit, [getattr(cost, field) for cost in then])
-        ratio = median(figures) / median(getattr(cost, compared) for cost in then)
-        report.add(f"… ratio to that release's {compared}", "×", [ratio], at_most=most)
+        ratio = median(figures) / median(getattr(cost, field) for cost in then)
+        report.add("… ratio", "×", [ratio], at_most=most)
 
 
 @contextmanager
@@ -131,7 +125,7 @@ async def _at(moment):
         await asyncio.sleep(moment - time.monotonic())
 
 
-async def _hold_roll_call(root, url, kind, signers, opening, vote, *, loads_pages):
+async def _hold_roll_call(root, url, signers, opening, vote, *, loads_pages):
     """Open the roll call, let every unit send *vote*, and close it, until every phone has its screen of the result."""
     trusting = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     trusting.check_hostname = False
@@ -147,7 +141,7 @@ async def _hold_roll_call(root, url, kind, signers, opening, vote, *, loads_page
                 verify=trusting,
                 trust_env=False,
             )
-            phones.append(kind(await clients.enter_async_context(client), signer, vote.subject))
+            phones.append(Phone(await clients.enter_async_context(client), signer, vote.subject))
             await phones[-1].refresh()
         [chair] = [phone for phone in phones if phone.unit == opening.publisher]
         shares = {phone: number / len(phones) for number, phone in enumerate(phones)}

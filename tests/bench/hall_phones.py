@@ -1,4 +1,4 @@
-"""A unit's phone in a hall, which makes the requests of the conference's screen: today's, or those of release 0.10.0."""
+"""A unit's phone in a hall, which makes the requests of the conference's screen."""
 
 import asyncio
 import random
@@ -13,8 +13,6 @@ from thidua.client._access import ACCESS_HEADER
 from thidua.client.door_client import JOSE
 from thidua.deciding.log_index import ChainHead
 
-POLL_SECONDS = 3
-"""The interval of release 0.10.0."""
 PACE, YIELD, SPREAD = (
     script_constant("features/conference/static/hall_follower.js", name) / 1000
     for name in ("PACE_MS", "YIELD_MS", "SPREAD_MS")
@@ -25,7 +23,7 @@ _RESULT = '<p class="what">Kết quả</p>'
 
 
 class Phone:
-    """What all releases' phones do. ``refused`` collects the statuses 429 and 503."""
+    """A phone that runs ``following.js`` and ``hall_follower.js``. ``refused`` collects the statuses 429 and 503."""
 
     def __init__(self, client, publisher, cycle):
         self.unit = publisher.source.rpartition("/")[2]
@@ -102,24 +100,6 @@ class Phone:
         headers = {"content-type": JOSE, "prefer": "wait=30"}
         response = await self._client.post("/v1/events", content=jws, headers=headers)
         assert response.json().get("outcome") == "recorded", response.text
-
-
-class PollingPhone(Phone):
-    """The phone of release 0.10.0, which requests its whole screen every three seconds."""
-
-    async def follow(self, share):
-        delay = POLL_SECONDS * share
-        while True:
-            await asyncio.sleep(delay)
-            await self.refresh()
-            delay = POLL_SECONDS
-
-    def is_current(self):
-        return True
-
-
-class FollowingPhone(Phone):
-    """Today's phone: ``following.js`` and ``hall_follower.js``."""
 
     async def follow(self, share):
         self._random = random.Random(share)

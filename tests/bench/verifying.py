@@ -8,7 +8,7 @@ from statistics import median
 
 from services.archive.store import SealedLog
 from tests.bench.auditing import PROCESSES, sealed, timed
-from tests.bench.baseline import LAST_RELEASE, Baseline
+from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline
 from tests.bench.province import build_province
 from tests.bench.starting import THIDUA
 from thidua.log import read_entry
@@ -76,11 +76,8 @@ def measure_verify(report, folder, kept, clusters, runs):
         "entries/s",
         [len(entries) / one.seconds for one in now],
     )
-    for field, name, unit, most in (
-        ("seconds", "time", "s", 0.8),
-        ("resident", "largest process", "MB", 1),
-    ):
+    for field, name, unit in (("seconds", "time", "s"), ("resident", "largest process", "MB")):
         figures, before = ([getattr(one, field) for one in samples] for samples in (now, then))
         report.add(f"… {name}", unit, figures)
         report.add(f"… of {LAST_RELEASE}", unit, before)
-        report.add("… ratio", "×", [median(figures) / median(before)], at_most=most)
+        report.add("… ratio", "×", [median(figures) / median(before)], at_most=MOST_GROWTH)
