@@ -56,6 +56,7 @@ from thidua._language import both, concat
 from thidua.cli._terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
+from thidua.service.garbage_collection import collect_seldom
 from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
@@ -239,6 +240,7 @@ def _give_way() -> None:
 def main() -> int:
     """Run the task named on the command line and return the exit code. The error output is shown to operators."""
     _give_way()
+    collect_seldom()
     try:
         with exit_on_error():
             _run(*sys.argv[1:])
