@@ -14,6 +14,7 @@ from services.tools.runtime import processes
 from tests.bench.answering import answered
 from tests.bench.archives import archives_written
 from tests.bench.auditing import audited
+from tests.bench.backups import FULL_BACKUPS, SHORT_BACKUPS, measure_backups
 from tests.bench.baseline import start_interpreter
 from tests.bench.closed_years import measure_closed_years
 from tests.bench.commit_point import Sizes, measure_commit_point, measure_rate
@@ -75,6 +76,7 @@ LONG: Final = (
     "hall",
     "watching",
     "verify",
+    "backups",
 )
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -226,6 +228,8 @@ def _run_parts(
         desk_used(report, folder / "desk", SHORT_DESK if short else FULL_DESK)
     if "peers" in parts:
         peers_compared(report, folder, runs, entries or events)
+    if "backups" in parts:
+        measure_backups(report, folder / "backups", SHORT_BACKUPS if short else FULL_BACKUPS)
     if "years" in parts:
         years_held(report, folder, entries or (SHORT_YEARS if short else FULL_YEARS))
     if "archive" in parts:

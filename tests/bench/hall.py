@@ -7,7 +7,7 @@ import json
 import shutil
 import ssl
 import time
-from contextlib import AsyncExitStack, contextmanager
+from contextlib import AsyncExitStack, contextmanager, nullcontext
 from datetime import timedelta
 from itertools import takewhile
 from statistics import median
@@ -18,20 +18,28 @@ import httpx
 
 from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
 from tests.bench.hall_phones import Phone
-from tests.bench.serving import prepare_data_folder, serving, site_url, tree_cpu_seconds
+from tests.bench.serving import (
+    prepare_data_folder,
+    serving,
+    site_url,
+    tree_cpu_seconds,
+    wait_for_self_check,
+)
 from tests.deploy.proxies import PROCESSES, nginx
 from tests.tools.scenarios.many_units import year_of
 from thidua.client.door_client import Publisher
 from thidua.contracts import ballots as b
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import until, wait_until
+from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from services.tools.scenarios.format import Line
     from tests.bench.figures import Report
 
 VOTING_SECONDS: Final = 10
+SERVE_OPTIONS: Final = ("--access", "members")
 _TIMEOUT_SECONDS: Final = 180
 _BROWSER_CONNECTIONS: Final = 6
 
@@ -44,37 +52,47 @@ class Cost(NamedTuple):
     refused: int
 
 
-def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
-    """Hold the same roll call on both versions in turn, each time on a copy of the same log, and then through nginx."""
+class Hall(NamedTuple):
+    """A data folder whose log ends just before the ``opening`` of a roll call, and the units' keys."""
+
+    data: Path
+    origin: str
+    keys: list[tuple[str, SigningKey]]
+    opening: Line
+    vote: Line
+
+
+def prepare_hall(baseline: Baseline, folder: Path, units: int) -> Hall:
+    """Play a year up to its first roll call, with the last release's code."""
     year = year_of(units)
     vote = next(line for line in year.lines if line.type == b.VoteCast.TYPE)
     *before, opening = takewhile(lambda line: line is not vote, year.lines)
     assert opening.type == b.BallotOpened.TYPE
-    baseline = Baseline(folder / "baseline", LAST_RELEASE)
     scenario = folder / "year.jsonl"
     # Both versions then decide by the newest rules that the release has.
     setup = json.dumps({"setup": year.setup.model_dump(exclude={"judge_version"})})
     lines = (line.model_dump_json(exclude_none=True) for line in before)
     scenario.write_text("\n".join((setup, *lines)), encoding="utf-8")
     prepared = prepare_data_folder(baseline, folder / "year", scenario)
-    publishers = [
+    keys = [
         (unit, SigningKey.from_pem(path.read_bytes(), Algorithm(algorithm)))
         for unit, algorithm in year.setup.publishers.items()
         for path in prepared.glob(f"secrets/founding/keys/{unit}.pem")
     ]
-    assert len(publishers) == units
+    assert len(keys) == units
+    return Hall(prepared, year.setup.origin, keys, opening, vote)
+
+
+def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
+    """Hold the same roll call on both versions in turn, each time on a copy of the same log, and then through nginx."""
+    baseline = Baseline(folder / "baseline", LAST_RELEASE)
+    hall = prepare_hall(baseline, folder, units)
 
     def hold(name, spawn, *, is_public=False):
-        data = shutil.copytree(prepared, folder / name)
-        signers = [
-            Publisher(year.setup.origin, f"/units/{unit}", f"{unit}/1", key)
-            for unit, key in publishers
-        ]
-        with serving(spawn, data, "--access", "members") as root, _entrance(data, is_public) as url:
-            log = data / "logs" / "reporting.log"
-            wait_until(lambda: b"self_checked" in log.read_bytes(), "the first check")
-            voting = _hold_roll_call(root, url, signers, opening, vote, loads_pages=is_public)
-            return asyncio.run(asyncio.wait_for(voting, _TIMEOUT_SECONDS))
+        data = shutil.copytree(hall.data, folder / name)
+        with serving(spawn, data, *SERVE_OPTIONS) as root, _entrance(data, is_public) as url:
+            wait_for_self_check(data)
+            return hold_roll_call(hall, root, url, loads_pages=is_public)
 
     versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
@@ -119,14 +137,28 @@ def _entrance(data, is_public):
         yield public
 
 
-async def _at(moment):
+async def wait_for_moment(moment):
     """Return at a moment of the simulated hall's timetable."""
     while time.monotonic() < moment:
         await asyncio.sleep(moment - time.monotonic())
 
 
-async def _hold_roll_call(root, url, signers, opening, vote, *, loads_pages):
-    """Open the roll call, let every unit send *vote*, and close it, until every phone has its screen of the result."""
+def hold_roll_call(hall, root, url, *, loads_pages=False, around_close=nullcontext):
+    """
+    Open the roll call, let every unit vote, and close it, until every phone has its screen of the result.
+
+    *around_close* returns an asynchronous context manager, which encloses the close and the result.
+    """
+    voting = _hold_roll_call(hall, root, url, loads_pages, around_close)
+    return asyncio.run(asyncio.wait_for(voting, _TIMEOUT_SECONDS))
+
+
+async def _hold_roll_call(hall, root, url, loads_pages, around_close):
+    opening = hall.opening
+    vote = hall.vote
+    signers = [
+        Publisher(hall.origin, f"/units/{unit}", f"{unit}/1", key) for unit, key in hall.keys
+    ]
     trusting = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     trusting.check_hostname = False
     trusting.verify_mode = ssl.CERT_NONE
@@ -149,7 +181,7 @@ async def _hold_roll_call(root, url, signers, opening, vote, *, loads_pages):
         following = [tasks.create_task(phone.follow(share)) for phone, share in shares.items()]
 
         # A step is never the first thing in a hall, so every phone is already waiting.
-        await _at(time.monotonic() + 3)
+        await wait_for_moment(time.monotonic() + 3)
         opened = time.monotonic()
         await chair.send(opening.type, opening.data, opening.time)
         button = max(await asyncio.gather(*(phone.has_button for phone in phones))) - opened
@@ -157,19 +189,22 @@ async def _hold_roll_call(root, url, signers, opening, vote, *, loads_pages):
         voting_began = time.monotonic()
 
         async def cast(phone):
-            await _at(voting_began + VOTING_SECONDS * shares[phone])
+            await wait_for_moment(voting_began + VOTING_SECONDS * shares[phone])
             if loads_pages:
                 await phone.open_voting_page()
             await phone.send(vote.type, vote.data, vote.time)
 
         await asyncio.gather(*map(cast, phones))
         assert not any(phone.has_result.done() for phone in phones)
-        # A sandbox takes its time from the events, so nobody waits for the time to check the votes.
-        closed = time.monotonic()
-        await chair.send(
-            b.RollCallClosed.TYPE, {"ballot": vote.data["ballot"]}, vote.time + timedelta(minutes=1)
-        )
-        result = max(await asyncio.gather(*(phone.has_result for phone in phones))) - closed
+        async with around_close():
+            # A sandbox takes its time from the events, so nobody waits for the time to check the votes.
+            closed = time.monotonic()
+            await chair.send(
+                b.RollCallClosed.TYPE,
+                {"ballot": vote.data["ballot"]},
+                vote.time + timedelta(minutes=1),
+            )
+            result = max(await asyncio.gather(*(phone.has_result for phone in phones))) - closed
         await until(
             lambda: all(phone.is_current() for phone in phones), "every phone has its own screen"
         )

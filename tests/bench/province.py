@@ -31,6 +31,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.format import Line, Scenario
     from thidua.client.door_client import Reply
+    from thidua.deciding.genesis import Founding
 
 AUTHORITY: Final = "PGD-MAU"
 UNITS: Final = 10
@@ -116,6 +117,14 @@ class _ProvinceDoor(PureDoor):
         return [self._subject] if "/" in self._subject else []
 
 
+def play_province(scenario: Scenario, home: Path) -> tuple[Founding, list[tuple[int, bytes]]]:
+    """Return the founding of a province's log, whose keys are created in *home*, and its entries by position."""
+    founding = plan_sandbox_log(scenario, home)
+    door: Any = _ProvinceDoor(founding)
+    ScenarioPlayer(scenario, door, founding.root, founding.root_kid).play()
+    return founding, list(enumerate(door.raw, 1))
+
+
 def build_province(folder: Path, clusters: int, last_day: str = _LAST_DAY) -> tuple[Engine, Path]:
     """Return the read models and the archive of a province, reusing what an earlier call left in *folder*."""
     sealed = folder / "sealed"
@@ -123,11 +132,8 @@ def build_province(folder: Path, clusters: int, last_day: str = _LAST_DAY) -> tu
         draft = folder / "unfinished"
         shutil.rmtree(draft, ignore_errors=True)
         draft.mkdir(parents=True)
-        scenario = province_scenario(clusters, last_day)
-        founding = plan_sandbox_log(scenario, draft)
-        door: Any = _ProvinceDoor(founding)
-        ScenarioPlayer(scenario, door, founding.root, founding.root_kid).play()
-        entries, archive = list(enumerate(door.raw, 1)), archive_in(draft / "sealed")
+        _, entries = play_province(province_scenario(clusters, last_day), draft)
+        archive = archive_in(draft / "sealed")
         for start in range(0, len(entries), _BATCH):
             archive.seal(entries[start : start + _BATCH])
         archive.stop()

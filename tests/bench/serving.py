@@ -58,8 +58,7 @@ def measure_serve(report: Report, folder: Path, runs: int, idle_seconds: float) 
         year = shutil.copytree(year, folder / version)
         # A first start compiles the source, builds the read models and verifies the archive.
         with serving(spawn, year):
-            log = year / "logs" / "reporting.log"
-            wait_until(lambda log=log: b"self_checked" in log.read_bytes(), "the archive's check")
+            wait_for_self_check(year)
     for run in range(runs):
         # Reversing the order cancels a steady change in the machine's speed.
         for version in reversed(versions) if run % 2 else versions:
@@ -104,6 +103,12 @@ def serving(
         serve.wait()
 
 
+def wait_for_self_check(data: Path) -> None:
+    """Wait for the archive's first check, so that it does not fall into a measurement."""
+    log = data / "logs" / "reporting.log"
+    wait_until(lambda: b"self_checked" in log.read_bytes(), "the archive's check")
+
+
 def site_url(data: Path) -> str:
     """Return the address at which ``serving`` serves a data folder."""
     output = data.with_name(f"{data.name}.out").read_text()
@@ -111,14 +116,14 @@ def site_url(data: Path) -> str:
 
 
 def _measure(root: psutil.Process, idle_seconds: float) -> Cost:
-    _let_run(root, SETTLE_SECONDS)
+    let_run(root, SETTLE_SECONDS)
     start, began = tree_cpu_seconds(root), time.monotonic()
-    _let_run(root, idle_seconds)
+    let_run(root, idle_seconds)
     idle = (tree_cpu_seconds(root) - start) / (time.monotonic() - began)
     return Cost(start, _total(root, lambda each: each.memory_full_info().pss) / 1e6, 100 * idle)
 
 
-def _let_run(root: psutil.Process, seconds: float) -> None:
+def let_run(root: psutil.Process, seconds: float) -> None:
     with suppress(psutil.TimeoutExpired):
         code = root.wait(seconds)
         raise ChildProcessError(f"thidua serve ended with code {code} while it was measured")
