@@ -100,7 +100,8 @@ async def test_an_entry_that_changes_nothing_wakes_no_page(site):
     site.log.adjust()
     await until(lambda: len(site.readers_seen) == 2, "the part is rendered again")
     position = site.log.adjust()
-    assert (await poll).json() == {"position": position, "rounded": 1}
+    answer = await poll
+    assert answer.json() == {"position": position, "tag": answer.headers["etag"], "rounded": 1}
 
 
 async def test_a_postponed_part_is_rendered_without_a_further_entry(site, monkeypatch):

@@ -225,7 +225,7 @@ async def test_a_shared_page_says_what_it_is_and_where_and_keeps_its_moment(
     assert '<meta property="og:title" content="Xếp hạng năm 2020">' in page
     assert '<meta property="og:description" content="' in page
     assert f'<meta property="og:url" content="{here}">' in page
-    assert 'content="https://so.example.vn/static/shared.png"' in page
+    assert 'content="https://so.example.vn/static/shared.png?v=' in page
     assert f'value="{here}&amp;as_of=194"' in page
     picture = await client.get("/static/shared.png")
     assert picture.headers["content-type"] == "image/png"

@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 import thidua
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow
-from tests.support.clock import this_year
+from tests.support.clock import LAST_YEAR
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded
 from thidua.client.door_client import Publisher
@@ -35,7 +35,7 @@ def open_year(served):
         "spki": key.verifying_key.spki,
         "proof": possession_proof(key, ORIGIN, KID),
     }
-    cycle = f"{AUTHORITY}/TB/{this_year()}"
+    cycle = f"{AUTHORITY}/TB/{LAST_YEAR}"
     record_new_unit(served.url, authority, "LCA")
     record(served.url, authority, "key-registered.v1", registration)
     record(served.url, authority, "cluster-formed.v1", {"name_vi": "Cụm Tây Bắc", **since})
