@@ -46,7 +46,7 @@ async def shown(client: httpx.AsyncClient, ballot: str, language: str = "") -> P
     page = Page.read(answer.text)
     assert page.faults == []
     assert "BẢN NHÁP – chưa ký" in page.text
-    assert "/static/paper.css" in page.links
+    assert any(link.startswith("/static/paper.css?v=") for link in page.links)
     return page
 
 
