@@ -48,13 +48,10 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
     ``None`` if there is no such ballot. Also return ``None`` until the trustees have generated their keys,
     because the election's definition includes them.
     """
-    if subject not in fold.subjects():
-        return None
-    cycle = fold.cycle(subject)
-    election = cycle.elections.get(name)
+    election = _find_election(fold, subject, name)
     if election is None or election.fixed is None:
         return None
-    fixed, keys, ballot = election.fixed, election.keys, cycle.ballots.get(name)
+    fixed, keys, ballot = election.fixed, election.keys, fold.cycle(subject).ballots.get(name)
     parameters = json.loads(fixed.election)
     registry = fold.registry(registry_of(subject))
     units: Sequence[str] = parameters["x_roll"]
@@ -92,12 +89,10 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
 
 def find_progress(fold: Folded[Cycle], subject: str, name: str) -> BallotProgress | None:
     """Return the present state of the secret ballot *name*, or ``None`` if :func:`find_setup` would."""
-    if subject not in fold.subjects():
-        return None
-    cycle = fold.cycle(subject)
-    election = cycle.elections.get(name)
+    election = _find_election(fold, subject, name)
     if election is None or election.fixed is None:
         return None
+    cycle = fold.cycle(subject)
     ballot = cycle.ballots.get(name)
     closes = None
     if ballot is not None:
@@ -110,6 +105,12 @@ def find_progress(fold: Folded[Cycle], subject: str, name: str) -> BallotProgres
         votes={unit: len(votes) for unit, votes in election.votes.items()},
         others=[other for other in others if other.ballot != name],
     )
+
+
+def _find_election(fold: Folded[Cycle], subject: str, name: str) -> Election | None:
+    if subject not in fold.subjects():
+        return None
+    return fold.cycle(subject).elections.get(name)
 
 
 def _running_ballots_of_year(
@@ -155,7 +156,7 @@ def find_vote(
 
     *fold* is the service's current state, and *position* is the log position that it has reached.
     """
-    election = fold.cycle(subject).elections.get(name) if subject in fold.subjects() else None
+    election = _find_election(fold, subject, name)
     if election is None or election.fixed is None:
         return None
     return VoteLookup(

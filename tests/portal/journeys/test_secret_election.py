@@ -11,17 +11,11 @@ import time_machine
 from playwright.sync_api import expect
 from typer.testing import CliRunner
 
-from services.access.guard import AccessConfiguration
-from services.archive.fingerprint_publishing import (
-    current_fingerprints_if_at_position,
-    publish_fingerprints,
-)
-from services.ballots.page.routes import build_voting_page_routes
 from tests.portal.features.conference.hall import signed_in, take
 from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.office import CYCLE, RANKED, scores
-from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
-from tests.portal.support.sitting import open_key
+from tests.portal.journeys.members_site import Site, sign_in
+from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.shared.browser.actions import follow, screenshot
 from tests.shared.custody.desks import CHEAP
 from tests.shared.voting.belenios_tool import tool
@@ -29,7 +23,7 @@ from tests.support.clock import LAST_YEAR, real_now
 from thidua.cli import custody
 from thidua.cli.app import app
 from thidua.client.identity import Identity
-from thidua.clock import LOCAL, to_ms
+from thidua.clock import LOCAL
 from thidua.tlog.policy import Policy, write_policy
 
 pytestmark = [pytest.mark.desk, pytest.mark.timeout(1800)]
@@ -37,34 +31,6 @@ pytestmark = [pytest.mark.desk, pytest.mark.timeout(1800)]
 UNITS = ("AA", "BB", "CC", "DD", "EE", "FF", "GG")
 SEATS = {AUTHORITY: (1, 2), "BB": (3,), "DD": (5,)}
 """The shares that browsers hold. CC holds the fourth."""
-OPEN_SESSION = """async ([origin, root]) => {
-  const key = await (await import("/ban-lam-viec/tep/keys.js")).openStoredKey(root);
-  await (await import("/ban-lam-viec/tep/session.js")).renewSession(origin, key);
-}"""
-
-
-class Site(OpenDesk):
-    members_only = True
-    voting_page = "/"
-
-    def __init__(self, folder, **options):
-        super().__init__(folder, **options)
-        ballots = self.door._deciders["ballots"]
-        access = AccessConfiguration(members_only=True, origin=ORIGIN)
-        self._voting = dict(
-            build_voting_page_routes(
-                lambda: ballots.state, origin=ORIGIN, sandbox=False, access=access
-            )
-        )
-
-    def publish_figures(self):
-        position = len(self.door.raw)
-        publish_fingerprints(
-            self._archive, position, current_fingerprints_if_at_position(self.engine, position)
-        )
-
-    async def app(self, scope, receive, send):
-        await self._voting.get(scope["path"], super().app)(scope, receive, send)
 
 
 async def conference_in_session(folder):
@@ -84,13 +50,8 @@ class Phone:
         self.site = office.desk
         self.page = page
         self.taps = Counter()
-        page.context.clock.set_system_time(real_now())
-        page.goto(self.site.url("/dang-nhap"))
-        root = self.site.founding.root.verifying_key.spki
-        open_key(page, root, office.signer.key, office.signer.kid, office.signer.source)
-        page.evaluate(OPEN_SESSION, [ORIGIN, root])
+        sign_in(page, office)
         page.set_viewport_size({"width": 390, "height": 800})
-        self.put_down()
 
     def put_down(self):
         """Stop the page's polling. The tab stays, because it holds the sign-in."""
@@ -252,8 +213,7 @@ class Hall:
         self.clock.shift(timedelta(minutes=10))
         for phone in self.phones.values():
             phone.page.context.clock.set_system_time(real_now())
-        self.chair.site.door._settle(to_ms(real_now()))
-        self.chair.site._archive_and_project()
+        self.chair.site.close_expired_ballots()
 
     def decrypt(self, ballot, unit):
         for code in (AUTHORITY, unit):

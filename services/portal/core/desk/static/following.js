@@ -7,12 +7,13 @@ const WAIT_SECONDS = 20;
 const SLACK_SECONDS = 5;
 const RETRY_MS = 2000;
 const NOT_MODIFIED = 304;
-const SIGNED_OUT = 401;
+const UNAUTHORIZED = 401;
 /** The least time from one poll to the next, unless the first brought news. */
 const QUIET_MS = 2000;
-/** The two ways in which a request fails. */
+/** The ways in which a request fails. */
 export const UNANSWERED = "unanswered";
-export const ERROR = "error";
+const ERROR = "error";
+const SIGNED_OUT = "signed-out";
 const NOTICES = {
   [UNANSWERED]: {
     vi: "Mất kết nối: số liệu dưới đây có thể đã cũ. Trang tự thử lại.",
@@ -22,12 +23,17 @@ const NOTICES = {
     vi: "Máy chủ đang báo lỗi: số liệu dưới đây có thể đã cũ. Trang tự thử lại.",
     en: "The server reports an error: this page may be out of date. It will retry automatically.",
   },
+  [SIGNED_OUT]: {
+    vi: "Phiên đăng nhập đã hết nên trang không tự cập nhật. Hãy tải lại trang để đăng nhập.",
+    en: "Your session has ended, so this page does not update. Reload it to sign in.",
+  },
 };
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Return how a request has failed, given its useless `response` if it got one. */
 export function failureOf(response) {
+  if (response?.status === UNAUTHORIZED) return SIGNED_OUT;
   if (response) return ERROR;
   return UNANSWERED;
 }
@@ -48,6 +54,15 @@ export function showFailure(failure) {
 export async function whenVisible() {
   while (document.hidden) {
     await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
+  }
+}
+
+/** Replace an ended session if a key is unlocked. Most readers never need the scripts for that. */
+async function tryToSignIn() {
+  try {
+    await (await import("./signed_in.js")).signInAgain();
+  } catch {
+    // The notice asks her to sign in.
   }
 }
 
@@ -76,7 +91,7 @@ async function poll(address, after, tag, wait) {
  *
  * - `onPart` receives each new version of the part.
  * - `onExpiry` is called when a wait has brought nothing new.
- * - `onFailure` receives `UNANSWERED` or `ERROR` when the page must say that it is out of date, and null after a success.
+ * - `onFailure` receives the kind of failure when the page must say that it is out of date, and null after a success.
  */
 export async function follow(address, { after = 0, onPart, onExpiry = () => {}, onFailure }) {
   // The footer describes the page as it was built.
@@ -84,13 +99,18 @@ export async function follow(address, { after = 0, onPart, onExpiry = () => {}, 
   let position = after;
   let tag = "";
   let wait = WAIT_SECONDS;
+  let hasTriedSignIn = false;
   for (;;) {
     await whenVisible();
     const asked = performance.now();
     const { response, part, isInterrupted } = await poll(address, position, tag, wait);
     if (isInterrupted) continue;
-    // The session has ended, and the sign-in page takes this one's place.
-    if (response?.status === SIGNED_OUT) return location.reload();
+    // A reload would sign in too, but one that fails leaves the browser's error page.
+    if (response?.status === UNAUTHORIZED && !hasTriedSignIn) {
+      hasTriedSignIn = true;
+      await tryToSignIn();
+      continue;
+    }
     if (!part && response?.status !== NOT_MODIFIED) {
       onFailure(failureOf(response));
       // A short wait ends the notice soon, even if nothing happens in the log.
@@ -99,6 +119,7 @@ export async function follow(address, { after = 0, onPart, onExpiry = () => {}, 
       continue;
     }
     wait = WAIT_SECONDS;
+    hasTriedSignIn = false;
     onFailure(null);
     const isNews = part !== null && part.tag !== tag;
     if (part) {

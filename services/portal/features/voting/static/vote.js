@@ -3,9 +3,18 @@
 import "./countdown.js";
 import { fetchInTime } from "./deadline.js";
 import { dropDraft } from "./drafts.js";
+import { Unanswered } from "./faults.js";
 import "./form.js";
 import { HallFollower } from "./hall_follower.js";
 import { signAtOnce } from "./short_signing.js";
+
+const UNPLANNED = {
+  code: "DOOR_AWAY",
+  title_vi: "Máy chủ chưa trả lời nên chưa ký gì",
+  fix_vi: "Hãy bấm lại.",
+  title_en: "The server did not answer, so nothing was signed",
+  fix_en: "Press again.",
+};
 
 const [form, button, status] = ["form", "sign", "told"].map((id) => document.getElementById(id));
 const place = document.getElementById("signed-vote");
@@ -15,9 +24,18 @@ let signedAt = 0;
 let hall = null;
 let ballotAtReceipt = null;
 
+async function fetchReview(fields) {
+  try {
+    return await (await fetchInTime(form.action, { method: "POST", body: fields })).text();
+  } catch {
+    // Without a connection, the ordinary submission would end on the browser's error page.
+    throw new Unanswered(UNPLANNED);
+  }
+}
+
 async function plan(fields) {
-  // The ordinary submission shows whatever went wrong here.
-  const text = await fetchInTime(form.action, { method: "POST", body: fields }).then((response) => response.text(), () => "");
+  // The ordinary submission shows whatever else went wrong here.
+  const text = await fetchReview(fields);
   const review = new DOMParser().parseFromString(text, "text/html").querySelector("#review[data-routine]");
   // Under the draft's id, a changed vote would pass for a duplicate of one whose answer was lost.
   return review && [{ ...JSON.parse(review.dataset.event), id: crypto.randomUUID() }];

@@ -1,0 +1,56 @@
+"""A members-only site with the voting page, in one process, and how an office's browser signs in to it."""
+
+from services.access.guard import AccessConfiguration
+from services.archive.fingerprint_publishing import (
+    current_fingerprints_if_at_position,
+    publish_fingerprints,
+)
+from services.ballots.page.routes import build_voting_page_routes
+from tests.portal.support.open_desk import ORIGIN, OpenDesk
+from tests.portal.support.sitting import open_key
+from tests.support.clock import real_now
+from thidua.clock import to_ms
+
+OPEN_SESSION = """async ([origin, root]) => {
+  const key = await (await import("/ban-lam-viec/tep/keys.js")).openStoredKey(root);
+  await (await import("/ban-lam-viec/tep/session.js")).renewSession(origin, key);
+}"""
+
+
+class Site(OpenDesk):
+    members_only = True
+    voting_page = "/"
+
+    def __init__(self, folder, **options):
+        super().__init__(folder, **options)
+        ballots = self.door._deciders["ballots"]
+        access = AccessConfiguration(members_only=True, origin=ORIGIN)
+        self._voting = dict(
+            build_voting_page_routes(
+                lambda: ballots.state, origin=ORIGIN, sandbox=False, access=access
+            )
+        )
+
+    def publish_figures(self):
+        position = len(self.door.raw)
+        publish_fingerprints(
+            self._archive, position, current_fingerprints_if_at_position(self.engine, position)
+        )
+
+    def close_expired_ballots(self):
+        self.door._settle(to_ms(real_now()))
+        self._archive_and_project()
+
+    async def app(self, scope, receive, send):
+        await self._voting.get(scope["path"], super().app)(scope, receive, send)
+
+
+def sign_in(page, office):
+    site = office.desk
+    page.context.clock.set_system_time(real_now())
+    page.goto(site.url("/dang-nhap"))
+    root = site.founding.root.verifying_key.spki
+    open_key(page, root, office.signer.key, office.signer.kid, office.signer.source)
+    page.evaluate(OPEN_SESSION, [ORIGIN, root])
+    # The sign-in page may move on by itself. The tab stays, because it holds the sign-in.
+    page.goto("about:blank")
