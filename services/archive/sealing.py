@@ -18,6 +18,7 @@ from thidua.errors import StopError, ThiduaError
 from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.service.stream_reader import Follower
 from thidua.service.tracing import ConsumerSpans, traced
+from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -34,7 +35,10 @@ log = structlog.get_logger(__name__)
 STANDBY_SECONDS: Final = 0.5
 GATE_SECONDS: Final = 0.5
 SEAL_SECONDS: Final = 0.2
-"""The minimum interval between signed checkpoints while entries arrive slowly."""
+"""The minimum interval between signed checkpoints while entries arrive slowly, unless one is a service's own."""
+_LOOKS: Final = 5
+"""How often that interval is interrupted to look for a service's event."""
+_FEW_ENTRIES: Final = 16
 
 
 class LogArchiver:
@@ -132,4 +136,21 @@ class LogArchiver:
             with self._metrics.seal.time():
                 await asyncio.to_thread(self.archive.seal, batch)
         if len(batch) < PAGE:
-            await asyncio.sleep(SEAL_SECONDS)
+            await self._gather_entries(batch[-1][0], is_quiet=len(batch) < _FEW_ENTRIES)
+
+    async def _gather_entries(self, after: int, *, is_quiet: bool) -> None:
+        """Let entries accumulate. In a quiet log, a service's event ends that, because a hall waits for such a result."""
+        for _ in range(_LOOKS):
+            await asyncio.sleep(SEAL_SECONDS / _LOOKS)
+            if is_quiet and await self._is_result_waiting(after):
+                return
+
+    async def _is_result_waiting(self, after: int) -> bool:
+        try:
+            waiting = await self._log.read(after, _FEW_ENTRIES)
+            return any(
+                parse_jws(entry.jws).kid.startswith("services/") for entry in waiting if entry.jws
+            )
+        except ThiduaError:
+            # Sealing finds the same damage, and raises the alarm.
+            return True

@@ -9,6 +9,7 @@ import ssl
 import time
 from contextlib import AsyncExitStack, contextmanager, nullcontext
 from datetime import timedelta
+from functools import partial
 from itertools import takewhile
 from statistics import median
 from types import SimpleNamespace
@@ -92,7 +93,9 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
         data = shutil.copytree(hall.data, folder / name)
         with serving(spawn, data, *SERVE_OPTIONS) as root, _entrance(data, is_public) as url:
             wait_for_self_check(data)
-            return hold_roll_call(hall, root, url, loads_pages=is_public)
+            return hold_roll_call(
+                hall, root, url, loads_pages=is_public, is_released=spawn is not start_interpreter
+            )
 
     versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
@@ -143,17 +146,21 @@ async def wait_for_moment(moment):
         await asyncio.sleep(moment - time.monotonic())
 
 
-def hold_roll_call(hall, root, url, *, loads_pages=False, around_close=nullcontext):
+def hold_roll_call(
+    hall, root, url, *, loads_pages=False, around_close=nullcontext, is_released=False
+):
     """
     Open the roll call, let every unit vote, and close it, until every phone has its screen of the result.
 
     *around_close* returns an asynchronous context manager, which encloses the close and the result.
     """
-    voting = _hold_roll_call(hall, root, url, loads_pages, around_close)
+    voting = _hold_roll_call(
+        hall, root, url, loads_pages, around_close, partial(Phone, is_released=is_released)
+    )
     return asyncio.run(asyncio.wait_for(voting, _TIMEOUT_SECONDS))
 
 
-async def _hold_roll_call(hall, root, url, loads_pages, around_close):
+async def _hold_roll_call(hall, root, url, loads_pages, around_close, new_phone):
     opening = hall.opening
     vote = hall.vote
     signers = [
@@ -173,7 +180,9 @@ async def _hold_roll_call(hall, root, url, loads_pages, around_close):
                 verify=trusting,
                 trust_env=False,
             )
-            phones.append(Phone(await clients.enter_async_context(client), signer, vote.subject))
+            phones.append(
+                new_phone(await clients.enter_async_context(client), signer, vote.subject)
+            )
             await phones[-1].refresh()
         [chair] = [phone for phone in phones if phone.unit == opening.publisher]
         shares = {phone: number / len(phones) for number, phone in enumerate(phones)}

@@ -25,7 +25,9 @@ _RESULT = '<p class="what">Kết quả</p>'
 class Phone:
     """A phone that runs ``following.js`` and ``hall_follower.js``. ``refused`` collects the statuses 429 and 503."""
 
-    def __init__(self, client, publisher, cycle):
+    def __init__(self, client, publisher, cycle, *, is_released=False):
+        # The script of release 0.11.0 gives those who follow everything only their own screens.
+        self._is_released = is_released
         self.unit = publisher.source.rpartition("/")[2]
         self.pages = 0
         self.refused = []
@@ -138,10 +140,12 @@ class Phone:
         if part is None or part["position"] <= int(own["position"]):
             return
         since_fetch = time.monotonic() - self._fetched_at
+        is_ahead = part["phase"] != own["phase"]
         if "follows-all" in own:
+            if is_ahead and not self._is_released:
+                self._show(part["stage"])
             self._schedule(YIELD - since_fetch)
             return
-        is_ahead = part["phase"] != own["phase"]
         has_voted = part["votes"].get(self.unit, 0) > int(own["position"])
         is_outdated = part["version"] != own["version"] or has_voted
         if is_ahead or not is_outdated:

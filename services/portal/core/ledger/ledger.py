@@ -271,12 +271,18 @@ class LiveLedger:
         """Start loading the log in the background, so that the first visitor does not have to wait."""
         threading.Thread(target=self._load_in_background, name="desk-ledger", daemon=True).start()
 
-    def latest_snapshot(self) -> Ledger:
-        """Return the latest snapshot; raise :class:`LogLoadingError` if the initial load is still running."""
+    def current_snapshot(self) -> Ledger | None:
+        """Return the latest snapshot if it is at hand, or ``None`` if entries must be read first."""
         snapshot = self._snapshot
         if snapshot is not None and self._archive.position == snapshot.position:
             return snapshot
-        if self._lock.acquire(timeout=self._wait if snapshot is None else 0):
+        return None
+
+    def latest_snapshot(self) -> Ledger:
+        """Return the latest snapshot; raise :class:`LogLoadingError` if the initial load is still running."""
+        if current := self.current_snapshot():
+            return current
+        if self._lock.acquire(timeout=self._wait if self._snapshot is None else 0):
             try:
                 return self._apply_new_entries()
             finally:

@@ -13,7 +13,6 @@ const YIELD_MS = 300;
 const SPREAD_MS = 1000;
 const SCREEN_SECONDS = 15;
 const NOT_MODIFIED = 304;
-const SIGNED_OUT = 401;
 
 export class HallFollower {
   /** While this is true, the page is left as it is. */
@@ -74,8 +73,6 @@ export class HallFollower {
     try {
       const headers = { "if-none-match": this.#tag };
       const response = await fetchInTime(this.#page.screen, { headers }, SCREEN_SECONDS);
-      // The session has ended, and the sign-in page takes this one's place.
-      if (response.status === SIGNED_OUT) location.reload();
       if (response.status === NOT_MODIFIED) return null;
       if (!response.ok) return failureOf(response);
       this.#take(await response.text(), response.headers.get("etag"));
@@ -99,12 +96,14 @@ export class HallFollower {
     const part = this.#part;
     const own = this.#own;
     if (part === null || part.position <= Number(own.position)) return;
+    const isAhead = part.phase !== own.phase;
     if ("followsAll" in own) {
+      // Her own screen would come after the whole hall's stage. Her forms stay, because she may be typing.
+      if (isAhead && !this.isPaused) this.#page.onStage(part, false);
       // Whoever presides or records has lists and forms that each vote changes, and her own choice of stage.
       this.#schedule(Math.max(0, this.#fetchedAt + YIELD_MS - Date.now()));
       return;
     }
-    const isAhead = part.phase !== own.phase;
     const isOutdated = part.version !== own.version || part.votes[own.code] > Number(own.position);
     if (!this.isPaused && (isAhead || !isOutdated)) this.#page.onStage(part, isAhead);
     const delay = YIELD_MS + SPREAD_MS * Math.random();
