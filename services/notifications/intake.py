@@ -14,8 +14,14 @@ import structlog
 from sqlalchemy import delete, insert, select
 
 from services.archive.event_source import START, position_of
+from services.notifications.cluster_roles import running_cycles
 from services.notifications.outbox import withhold_text
-from services.notifications.rules import is_backdated, matter_concluded_by, notices_for
+from services.notifications.rules import (
+    is_backdated,
+    matter_concluded_by,
+    notices_for,
+    regulation_notice,
+)
 from services.notifications.store import (
     get_variable,
     historical_events,
@@ -28,7 +34,7 @@ from services.reporting.snapshot import read_snapshot
 from thidua.client.feed import GapFiller, HistoryLostError
 from thidua.clock import to_ms
 from thidua.contracts import wire_names
-from thidua.contracts.units import LogRestored, TextWithheld
+from thidua.contracts.units import LogRestored, RegulationIssued, TextWithheld
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -37,6 +43,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection
 
     from services.archive.event_source import EventSource
+    from services.notifications.rules import Notice
     from services.notifications.store import Store
     from thidua.client.feed import FeedEvent
 
@@ -99,16 +106,29 @@ class Intake:
                 settled = (notices.c.subject == event.subject, notices.c.topic == topic)
                 connection.execute(delete(notices).where(*settled))
             is_history = _mark_if_historical_event(connection, event)
-            for notice in notices_for(event, is_history=is_history):
+            for subject, notice in self._notices_by_subject(event, is_history=is_history):
                 connection.execute(
                     insert(notices).values(
                         position=event.position,
-                        subject=event.subject,
+                        subject=subject,
                         is_history=is_history,
                         queued_at=to_ms(self.now()),
                         **asdict(notice),
                     )
                 )
+
+    def _notices_by_subject(
+        self, event: FeedEvent[Any], *, is_history: bool
+    ) -> list[tuple[str, Notice]]:
+        found = [(event.subject, notice) for notice in notices_for(event, is_history=is_history)]
+        if isinstance(event.data, RegulationIssued) and not is_history:
+            with read_snapshot(self.source.engine) as read:
+                found += [
+                    (one.cycle, regulation_notice(one.cycle))
+                    for one in running_cycles(read)
+                    if (one.authority, one.year) == (event.subject, event.data.year)
+                ]
+        return found
 
     def withhold_text(self, event: FeedEvent[TextWithheld]) -> None:
         """Handle an authority's order to hide a log entry's text, by removing that text from the mails that are not sent yet."""

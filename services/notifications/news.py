@@ -14,32 +14,33 @@ from sqlalchemy import delete, func, or_, select
 from sqlalchemy.dialects.sqlite import insert
 
 from services.notifications.cluster_roles import opening_day, subject_name
+from services.notifications.earlier_results import find_earlier_result
 from services.notifications.letters import HEADINGS, Item, news_letter
+from services.notifications.open_requests import can_be_met
 from services.notifications.outbox import enqueue
 from services.notifications.rules import (
     EARLIER_RECIPIENTS,
+    HEIRS_OF,
     MEMBERS,
     NEWS_PERIOD,
     OFFICERS,
     code_of,
     linked_action,
 )
-from services.notifications.sentences import describe_event
+from services.notifications.sentences import describe_event, with_own_figures
 from services.notifications.store import mailed_events, notices
-from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.members import read_year_dates
+from services.reporting.projections.registry.members import read_registry, read_year_dates
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.year.audiences import list_audience
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day, parse_instant, to_ms
-from thidua.contracts.ballots import DossierReturned
-from thidua.text import display_date
+from thidua.deciding.registry import heirs
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
     from datetime import datetime, timedelta
 
     from sqlalchemy import Connection
@@ -108,32 +109,45 @@ def _mail_lines_by_recipient(
         action = linked_action(notice.link)
         item = Item(
             heading=HEADINGS[notice.kind],
-            text=_with_deadline(read, entry, describe_event(read, entry)),
+            text=describe_event(read, entry),
             link=notice.link,
             position=entry.position,
-            action=action and read_cluster_terminology(read, entry.subject).say(action),
+            action=action and read_cluster_terminology(read, notice.subject).say(action),
         )
-        for group in notice.audience:
-            for owner in _resolve_audience_to_recipients(connection, read, group, entry):
-                if notice.kind == "key" or owner != code_of(entry.source):
-                    items[owner].setdefault(entry.hash, item)
+        corrected: Sequence[str] = ()
+        if notice.kind == "result":
+            corrected = _recipients_of(connection, find_earlier_result(read, entry))
+        for owner in _recipients(connection, read, notice, entry):
+            own = item.model_copy(update={"text": with_own_figures(read, entry, item.text, owner)})
+            if owner in corrected:
+                text = f"{own.text.removesuffix('.')}. Nội dung này thay cho thư báo trước"
+                own = own.model_copy(update={"heading": HEADINGS["changed"], "text": text})
+            items[owner].setdefault(entry.hash, own)
     return items
 
 
-def _with_deadline(read: ReadSnapshot, entry: TimelineEntry, sentence: str) -> str:
-    """Return an entry's sentence, followed by the last day for completing the dossier that it returns."""
-    if entry.type != DossierReturned.TYPE or entry.unit is None:
-        return sentence
-    owed = read_award_progress(read, entry.subject).dossiers.get(entry.unit)
-    if owed is None or owed.step != "complete" or owed.until is None:
-        return sentence
-    return f"{sentence.removesuffix('.')}. Hạn bổ sung: hết ngày {display_date(owed.until)}"
+def _recipients(
+    connection: Connection, read: ReadSnapshot, notice: Any, entry: TimelineEntry
+) -> Iterator[str]:
+    for group in notice.audience:
+        for owner in _resolve_audience_to_recipients(
+            connection, read, group, notice.subject, entry
+        ):
+            is_own_event = notice.kind != "key" and owner == code_of(entry.source)
+            if not is_own_event and can_be_met(read, notice.link, entry, owner):
+                yield owner
+
+
+def _recipients_of(connection: Connection, position: int | None) -> Sequence[str]:
+    """Return those who were mailed about the entry at a position."""
+    query = select(mailed_events.c.owner).where(mailed_events.c.position == (position or 0))
+    return connection.scalars(query).all()
 
 
 def _is_recent_enough_to_mail(read: ReadSnapshot, notice: Any, entry: TimelineEntry) -> bool:
     if entry.replaced is not None and notice.kind not in _ALWAYS_SENT:
         return False
-    cycle = find_cycle(read, entry.subject)
+    cycle = find_cycle(read, notice.subject)
     if cycle is None or notice.kind == "changed":
         return True
     _, last_day = read_year_dates(read, cycle.cycle)
@@ -145,15 +159,15 @@ def _is_recent_enough_to_mail(read: ReadSnapshot, notice: Any, entry: TimelineEn
 
 
 def _resolve_audience_to_recipients(
-    connection: Connection, read: ReadSnapshot, group: str, entry: TimelineEntry
+    connection: Connection, read: ReadSnapshot, group: str, cycle: str, entry: TimelineEntry
 ) -> Sequence[str]:
     day = local_day(parse_instant(entry.rx))
     if group == MEMBERS:
-        return list_audience(read, entry.subject, entry.type.split(".")[2], day)
+        return list_audience(read, cycle, entry.type.split(".")[2], day)
     if group == OFFICERS:
-        return acting_officers(read, entry.subject, day).units
+        return acting_officers(read, cycle, day).units
     if group == EARLIER_RECIPIENTS:
-        original = entry.replaces.original if entry.replaces else 0
-        query = select(mailed_events.c.owner).where(mailed_events.c.position == original)
-        return connection.scalars(query).all()
+        return _recipients_of(connection, find_earlier_result(read, entry))
+    if group.startswith(HEIRS_OF):
+        return [*heirs(read_registry(read, cycle), group.removeprefix(HEIRS_OF), day)]
     return [group]

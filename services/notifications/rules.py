@@ -31,6 +31,8 @@ MEMBERS: Final = "@members"
 OFFICERS: Final = "@officers"
 EARLIER_RECIPIENTS: Final = "@earlier"
 """Those who were mailed the event that this one corrects or withdraws."""
+HEIRS_OF: Final = "@heirs:"
+"""Followed by a unit's code: that unit or, if it has merged or split, its successors."""
 RECIPIENT: Final = "{recipient}"
 """The placeholder in a link for the code of the recipient."""
 DESK: Final = f"/ban-lam-viec/{RECIPIENT}"
@@ -68,11 +70,18 @@ def task_link(cycle: str, name: str) -> str:
     return f"{DESK}/den-viec/{cycle}/{name}"
 
 
+def linked_task(link: str) -> tuple[str, str]:
+    """Return the cycle and the name that a :func:`task_link` was made with. Both are empty for another link."""
+    cycle, _, name = link.partition("/den-viec/")[2].rpartition("/")
+    return cycle, name
+
+
 def linked_action(link: str) -> str | None:
     """Return the Vietnamese name of the action whose form a :func:`task_link` opens, or ``None`` for another link."""
-    wire_type = _TYPE_BY_SHORT_NAME.get(link.rpartition("/")[2]) if "/den-viec/" in link else None
-    # The name of this event is a noun, and a request needs a verb.
-    verb = "ghi " if wire_type in wire_names(u.CrossCheckRecordedV3) else ""
+    wire_type = _TYPE_BY_SHORT_NAME.get(linked_task(link)[1])
+    # The names of these events are nouns, and a request needs a verb.
+    nouns = {*wire_names(u.CrossCheckRecordedV3), *wire_names(u.PointsAdjusted)}
+    verb = "ghi " if wire_type in nouns else ""
     return wire_type and verb + event_name(wire_type, "vi")
 
 
@@ -84,6 +93,11 @@ def code_of(source: str) -> str:
 def is_backdated(event: FeedEvent[Any]) -> bool:
     """Return whether an event was entered from a paper document that is too old to be worth a mail."""
     return event.stated is not None and local_day(event.recordedtime) - event.stated > NEWS_PERIOD
+
+
+def regulation_notice(cycle: str) -> Notice:
+    """Return the notice that a year's regulation causes in a cycle that was opened before it."""
+    return Notice("waiting", (MEMBERS,), task_link(cycle, u.ParticipationRegistered.word()))
 
 
 def notices_for(event: FeedEvent[Any], *, is_history: bool = False) -> list[Notice]:
@@ -162,6 +176,10 @@ def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C90
             yield task((OFFICERS,), u.ProtestResolvedV2, f"protest/{data.unit}/{data.protest}")
         case s.BonusClaimed():
             yield task((OFFICERS,), u.PointsAdjusted, f"claim/{data.unit}/{data.adjustment}")
+        case u.PointsAdjusted(kind="bonus"):
+            yield task((OFFICERS,), s.BonusApproved, None)
+        case b.RecognitionRefused():
+            yield task((OFFICERS,), b.BallotOpened, None)
         case r.RecordDisputed():
             yield task((OFFICERS, *authority), r.DisputeAnswered, f"record/{data.record}")
         case b.ConferenceConvened():
@@ -175,10 +193,12 @@ def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C90
         case b.ChairElected() | b.DeputyElected():
             link = task_link(f"{cycle[:-4]}{data.for_year}", b.OfficerRecognised.word())
             yield Notice("waiting", authority, link)
+            # Only in an opened year can an officer be recognised.
+            yield task(authority, u.CycleOpened, None)
         case b.DossierSubmitted() | b.DossierCompleted():
             yield Notice("waiting", authority, dossiers, f"dossier/{data.unit}")
         case b.DossierReturned():
-            yield task((data.unit,), b.DossierCompleted, f"dossier/{data.unit}")
+            yield task((HEIRS_OF + data.unit,), b.DossierCompleted, f"dossier/{data.unit}")
         case c.CommendationProposed():
             topic = f"commendation/{data.unit}/{data.commendation}"
             yield Notice("waiting", authority, dossiers, topic)
@@ -221,6 +241,6 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
             | b.AwardDecidedV2() | b.AwardRefused() | b.AwardRevoked() | b.AwardDowngraded()
             | c.CommendationDecided() | c.CommendationRefused() | c.CommendationRevoked()
         ):  # fmt: skip
-            yield Notice("result", (data.unit,), f"{year}/khen-thuong")
+            yield Notice("result", (HEIRS_OF + data.unit,), f"{year}/khen-thuong")
         case _:
             pass

@@ -3,13 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.progress_queries import read_award_progress
+from services.reporting.projections.commendations import commendations
 from services.reporting.projections.officers.leadership import offices_to_elect_again
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.scoring.ranking import standings
+from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.scoring.scores import protests
 from services.reporting.projections.voting.ballot_queries import ballot_details, ballot_names
 from services.reporting.projections.voting.conclusion import (
     describe_ballot_outcome,
@@ -17,7 +23,11 @@ from services.reporting.projections.voting.conclusion import (
 )
 from services.reporting.projections.voting.outdated import find_annulment
 from thidua.contracts import ballots as b
-from thidua.text import display_number
+from thidua.contracts import commendations as c
+from thidua.contracts import scoring as s
+from thidua.contracts import units as u
+from thidua.contracts import wire_names
+from thidua.text import display_date, display_number
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -25,6 +35,7 @@ if TYPE_CHECKING:
 
     from services.reporting.projections.log.timeline import TimelineEntry
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
     from thidua.words.terms import Terms
 
 
@@ -46,6 +57,18 @@ def describe_event(read: ReadSnapshot, entry: TimelineEntry) -> str:
     if describe := _FULLER_SENTENCES.get(entry.type):
         return describe(read, entry)
     return entry.vi
+
+
+def with_own_figures(read: ReadSnapshot, entry: TimelineEntry, sentence: str, unit: str) -> str:
+    """Return an entry's *sentence* for one recipient. That of a ranking is followed by the unit's own line."""
+    if entry.type not in wire_names(u.RankingConsolidatedV3):
+        return sentence
+    lines = read.rows(standings, cycle=entry.subject, version=entry.facts["version"])
+    for line in lines:
+        if line["unit"] == unit:
+            place = f"xếp hạng {line['rank']}/{len(lines)}, với {_points(line['total'])} điểm"
+            return _followed_by(sentence, f"Quý cơ quan {place}")
+    return _followed_by(sentence, "Quý cơ quan không có trong bảng xếp hạng")
 
 
 def _with_outcome(read: ReadSnapshot, entry: TimelineEntry) -> str:
@@ -82,18 +105,81 @@ def _with_new_election(read: ReadSnapshot, entry: TimelineEntry) -> str:
     return f"{entry.vi.removesuffix('.')}. Các đơn vị thành viên bầu lại {name}"
 
 
-def _with_new_reward(read: ReadSnapshot, entry: TimelineEntry) -> str:
-    """Return a downgrade's sentence, followed by the reward that replaces the mailed one."""
+def _with_reward_change(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence of a revocation or a downgrade, followed by what becomes of the mailed reward."""
+    sentence = entry.vi
     for award in read_awards(read, entry.subject).rows:
         if award.decision_position == entry.position and award.reward is not None:
-            amount = display_number(award.reward)
-            return f"{entry.vi.removesuffix('.')}. Tiền thưởng mới là {amount} đồng"
+            sentence = _followed_by(sentence, f"Tiền thưởng mới là {_money(award.reward)}")
+        if award.ended_position == entry.position and award.state == "revoked":
+            sentence = _with_repayment(sentence, award.reward)
+    for row in read.rows(commendations, cycle=entry.subject):
+        if row["ended_at"] == entry.position:
+            sentence = _with_repayment(sentence, row["reward"])
+    return sentence
+
+
+def _with_repayment(sentence: str, reward: int | None) -> str:
+    if not reward:
+        return sentence
+    return _followed_by(sentence, f"Tiền thưởng phải nộp lại, nếu đã nhận: {_money(reward)}")
+
+
+def _with_answered_points(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the answer to a protest, followed by the points that it gives, which may not be those claimed."""
+    for row in read.rows(protests, cycle=entry.subject):
+        if row["answered_at"] == entry.position and row["outcome"] == "upheld" and row["points"]:
+            what = "Điểm thưởng, điểm trừ này"
+            if row["criterion"]:
+                what = f"Điểm tiêu chí {row['criterion']}"
+            figures = f"{_points(row['points'])} (đơn vị kiến nghị {_points(row['claimed'])})"
+            return _followed_by(entry.vi, f"{what} sau trả lời là {figures}")
     return entry.vi
 
 
-_FULLER_SENTENCES: Final[dict[str, Callable[[ReadSnapshot, TimelineEntry], str]]] = {
-    b.AwardDowngraded.TYPE: _with_new_reward,
-    b.BallotEventWithdrawn.TYPE: _with_annulled_result,
-    b.OutcomeDecided.TYPE: _with_outcome,
-    b.RecognitionRefused.TYPE: _with_new_election,
+def _with_scored_points(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence about a unit's scores, followed by their sum."""
+    scores = read_unit_scores(read, entry.subject, entry.facts["unit"])
+    if scores.total is None or scores.maximum is None:
+        return entry.vi
+    points = f"{_points(scores.total)}/{_points(scores.maximum)}"
+    return _followed_by(
+        entry.vi, f"Tổng điểm các tiêu chí hiện là {points}, chưa tính điểm thưởng, điểm trừ"
+    )
+
+
+def _with_deadline(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence about a returned dossier, followed by the last day for completing it."""
+    owed = read_award_progress(read, entry.subject).dossiers.get(entry.unit or "")
+    if owed is None or owed.step != "complete" or owed.until is None:
+        return entry.vi
+    return _followed_by(entry.vi, f"Hạn bổ sung: hết ngày {display_date(owed.until)}")
+
+
+def _followed_by(sentence: str, sequel: str) -> str:
+    return f"{sentence.removesuffix('.')}. {sequel}"
+
+
+def _money(amount: int) -> str:
+    return f"{display_number(amount)} đồng"
+
+
+def _points(points: str) -> str:
+    return display_number(Decimal(points.removesuffix(".0")))
+
+
+_FULLER_KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, TimelineEntry], str]]] = {
+    b.AwardDowngraded: _with_reward_change,
+    b.AwardRevoked: _with_reward_change,
+    b.BallotEventWithdrawn: _with_annulled_result,
+    b.DossierReturned: _with_deadline,
+    b.OutcomeDecided: _with_outcome,
+    b.RecognitionRefused: _with_new_election,
+    c.CommendationRevoked: _with_reward_change,
+    s.ScoresAgreed: _with_scored_points,
+    u.CrossCheckRecordedV3: _with_scored_points,
+    u.ProtestResolvedV2: _with_answered_points,
+}
+_FULLER_SENTENCES: Final = {
+    name: describe for kind, describe in _FULLER_KINDS.items() for name in wire_names(kind)
 }

@@ -49,7 +49,7 @@ def test_two_clusters_share_a_digest_without_deadlines_that_passed_before_the_op
     log.add(MINISTRY, u.ClusterFormed(cluster="KHOI", name_vi="Khối thi đua số 2", **basis))
     log.add(MINISTRY, u.MembershipStarted(cluster="KHOI", unit="HGI", **basis))
     log.add(MINISTRY, u.CycleOpened(), "BVHTTDL/KHOI/2020", at="2020-04-01 08:00")
-    assert service.mails().keys() == {"HGI"}
+    assert service.mails() == {}, "registration has ended"
     assert service.digests_on("2020-04-02 08:00") == {}
 
     digest = service.digests_on("2020-10-30 08:00")["HGI"]

@@ -11,11 +11,13 @@ from services.reporting.withholding import WITHHELD
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.notifications.service import QUIET, SITE, Service
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, Entries, unit
-from tests.reporting.year import CHAIR, SHA, SPKI, UNITS, founding, ranking, spring
+from tests.reporting.year import CHAIR, SHA, SPKI, UNITS, founding, ranking, regulation, spring
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
+from thidua.contracts import scoring as s
 from thidua.contracts import units as u
+from thidua.contracts.rulebook import Deadlines
 
 SERVICE = "/services/units"
 
@@ -67,6 +69,21 @@ def test_mail_that_is_already_written_stops_on_the_day_on_which_its_unit_ends(lo
     service.now += timedelta(hours=20)
     assert {mail.to[:3].upper() for mail in service.deliver()} == set(UNITS) - {"CBG"}
     assert service.outbox.pending() == []
+
+
+def test_registration_is_asked_for_once_when_the_opened_year_gets_its_regulation(log, service):
+    later = "BVHTTDL/BGPB/2021"
+    issued = regulation().model_copy(update={"year": 2021, "deadlines": Deadlines()})
+    log.add(MINISTRY, u.CycleOpened(), later)
+    assert service.mails() == {}
+
+    log.add(MINISTRY, issued)
+    mails = service.mails()
+
+    assert mails.keys() == set(UNITS)
+    assert f"/CBG/den-viec/{later}/participation-registered\n" in mails["CBG"].body
+    log.add(MINISTRY, issued.model_copy(update={"basis": "TT 08/2020/TT-BVHTTDL"}))
+    assert service.mails() == {}
 
 
 def test_a_number_with_a_slash_is_quoted_whole(log, service):
@@ -203,7 +220,9 @@ def test_every_request_in_a_mail_starts_with_a_verb():
     asked = (
         *(u.ParticipationRegistered, p.PledgeSigned, u.CrossCheckRecordedV3, u.ProtestResolvedV2),
         *(r.DisputeAnswered, b.TieDecided, b.OfficerRecognised, b.DossierCompleted),
+        *(u.PointsAdjusted, s.BonusApproved, b.BallotOpened, u.CycleOpened),
     )
     verbs = ("đăng ký ", "ký ", "ghi ", "trả lời ", "quyết định ", "công nhận ", "bổ sung ")
+    verbs += ("duyệt ", "mở ")
     actions = [linked_action(task_link(CYCLE, event.word())) for event in asked]
     assert [action for action in actions if not action.startswith(verbs)] == []

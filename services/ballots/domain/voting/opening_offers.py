@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
     from services.ballots.domain.voting.ballot import Ballot
+    from thidua.deciding.registry import Frame
 
 _DAY: Final = timedelta(days=1)
 _CONFERENCE_ROLL_CALL_DURATION: Final = timedelta(minutes=5)
@@ -96,7 +97,24 @@ def _available_first_round_actions(
                 )
                 # Opening an election is not required until a unit has been nominated.
                 named = any((question.about, unit, frame.year) in nominations for unit in nominees)
-                yield replace(opened, is_required=opened.is_required and named)
+                is_required = opened.is_required and named
+                yield replace(
+                    opened,
+                    is_required=is_required or _awaits_new_election(question.about, frame, context),
+                )
+
+
+def _awaits_new_election(office: str, year: Frame, context: EventContext) -> bool:
+    """Return whether this year's holder of an office was refused recognition, and no vote on another has begun."""
+    named = [year.chair]
+    if office == "deputy":
+        named = [year.deputy, *year.further]
+    if year.year != context.frame.year or not any(one and one.status == "refused" for one in named):
+        return False
+    ballots = context.cycle.ballots.values()
+    return not any(
+        (one.about, one.for_year, one.state) == (office, year.year, "open") for one in ballots
+    )
 
 
 def _available_consensus_actions(

@@ -1,0 +1,44 @@
+"""The earlier entry whose place a result takes, so that its mail can say that it corrects another."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.projections.log.entries import timeline
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.contracts import wire_names
+
+if TYPE_CHECKING:
+    from services.reporting.projections.log.timeline import TimelineEntry
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+
+_DERIVED_RESULTS: Final[dict[type[EventData], tuple[str, ...]]] = {
+    u.RankingConsolidatedV3: (),
+    b.OutcomeDecided: ("ballot",),
+    b.ProposalRecorded: ("unit", "title"),
+    b.ChairElected: ("unit", "for_year"),
+    b.DeputyElected: ("unit", "for_year"),
+}
+"""The fields that say which result a derived event gives. A service repeats such an event, and never corrects it."""
+
+
+def find_earlier_result(read: ReadSnapshot, entry: TimelineEntry) -> int | None:
+    """Return the position of the entry that *entry* corrects, withdraws or replaces, if there is one."""
+    if entry.replaces is not None:
+        return entry.replaces.original
+    for kind, fields in _DERIVED_RESULTS.items():
+        types = set(wire_names(kind))
+        if entry.type in types:
+            found = read.values(
+                timeline, "position", "facts", subject=entry.subject, type=types, outcome="recorded"
+            )
+            same = (
+                position
+                for position, facts in found
+                if position < entry.position
+                and all(facts[name] == entry.facts[name] for name in fields)
+            )
+            return max(same, default=None)
+    return None

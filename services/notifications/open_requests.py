@@ -1,0 +1,80 @@
+"""Whether a mail's recipient can do what an event asks of it, where the event alone does not tell."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.notifications.rules import linked_task
+from services.reporting.projections.awards.progress_queries import read_award_progress
+from services.reporting.projections.log.entries import snapshot_day
+from services.reporting.projections.officers.leadership import offices_to_elect_again
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.projections.scoring.scores import adjustments
+from services.reporting.projections.year.cycles import cycles, find_cycle, steps
+from thidua.contracts import ballots as b
+from thidua.contracts import scoring as s
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from services.reporting.projections.log.timeline import TimelineEntry
+    from services.reporting.snapshot import ReadSnapshot
+
+
+def can_be_met(read: ReadSnapshot, link: str, entry: TimelineEntry, owner: str) -> bool:
+    """Return whether the form at *link*, which *entry* calls for, waits for *owner*. Other links always do."""
+    cycle, name = linked_task(link)
+    is_open = _CONDITIONS.get(name)
+    return is_open is None or is_open(read, cycle, entry, owner)
+
+
+def _may_register(read: ReadSnapshot, cycle: str, entry: TimelineEntry, owner: str) -> bool:
+    """Registration needs both the opened year and its regulation, so the later of the two asks for it."""
+    regulation = cycle_regulation(read, cycle)
+    year = read.first(cycles, cycle=cycle)
+    if regulation is None or year is None or (year["opened_at"] or 0) > entry.position:
+        return False
+    is_amendment = entry.subject != cycle and entry.replaces is not None
+    if is_amendment or read.first(steps, cycle=cycle, unit=owner, step="registration"):
+        return False
+    deadline = regulation.deadlines.registration
+    return deadline is None or snapshot_day(read) <= deadline.last_day
+
+
+def _awaits_approval(read: ReadSnapshot, cycle: str, entry: TimelineEntry, owner: str) -> bool:
+    rulebook = find_rulebook(read, cycle)
+    if rulebook is None or not rulebook.rules.scoring.own_bonus_approval:
+        return False
+    return any(
+        row["position"] == entry.position
+        and row["by"] == row["unit"] != owner
+        and row["approved_at"] is None
+        for row in read.rows(adjustments, cycle=cycle)
+    )
+
+
+def _awaits_election(read: ReadSnapshot, cycle: str, entry: TimelineEntry, _owner: str) -> bool:
+    return entry.facts["office"] in offices_to_elect_again(read, cycle)
+
+
+def _is_opened(read: ReadSnapshot, cycle: str, _entry: TimelineEntry, _owner: str) -> bool:
+    year = find_cycle(read, cycle)
+    return year is not None and bool(year.opened)
+
+
+def _awaits_completion(read: ReadSnapshot, cycle: str, entry: TimelineEntry, _owner: str) -> bool:
+    """A dossier can be returned after its unit's awards are decided, and then nothing waits for it."""
+    unit = entry.facts["unit"]
+    progress = read_award_progress(read, cycle)
+    is_decided = any(holder == unit for holder, _ in progress.facts.outcomes)
+    return unit in progress.dossiers or not is_decided
+
+
+_CONDITIONS: Final[dict[str, Callable[[ReadSnapshot, str, TimelineEntry, str], bool]]] = {
+    u.ParticipationRegistered.word(): _may_register,
+    s.BonusApproved.word(): _awaits_approval,
+    b.BallotOpened.word(): _awaits_election,
+    b.OfficerRecognised.word(): _is_opened,
+    b.DossierCompleted.word(): _awaits_completion,
+}
