@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.pledges.domain.state import Cycle
-    from thidua.contracts.pledges import PledgeDraftedV3, Target
+    from thidua.contracts.pledges import PledgeDraftedV3, TargetV2
 
 __all__ = [
     "JUDGE",
@@ -53,7 +53,7 @@ def has_pledge(state: State, subject: str) -> bool:
     )
 
 
-def targets_in_force(state: State, subject: str) -> tuple[Target, ...]:
+def targets_in_force(state: State, subject: str) -> tuple[TargetV2, ...]:
     """Return the targets of the pledge that is open or in force, with their latest values."""
     return tuple(cycle_with_targets(unwrap(state).view(), subject).targets.values())
 

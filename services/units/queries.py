@@ -97,6 +97,12 @@ def standings(
     return Standings(rank(context, rulebook, entrants), scores)
 
 
+def deducted_points(state: State, subject: str, unit: str) -> Decimal:
+    """Return the points that the authority has deducted from a unit."""
+    deductions = unwrap(state).cycle(subject).deductions
+    return sum((points for (owner, _), points in deductions.items() if owner == unit), Decimal(0))
+
+
 class UnitPoints(NamedTuple):
     """A unit's points so far; ``verified`` is ``None`` before its cross-check, and ``adjustments`` are keyed by name."""
 

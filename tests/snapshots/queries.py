@@ -24,7 +24,7 @@ from services.reporting.projections.registry.imported_awards import list_importe
 from services.reporting.projections.registry.members import list_cluster_members, read_joining_days
 from services.reporting.projections.registry.unit_queries import unit_codes
 from services.reporting.projections.reports.period_reports import list_period_reports
-from services.reporting.projections.rulebook import requirements, rules
+from services.reporting.projections.rulebook import issuers, requirements
 from services.reporting.projections.scoring.ranking import find_ranking, ranking_versions
 from services.reporting.projections.scoring.self_scores import read_self_scores
 from services.reporting.projections.voting.ballot_queries import ballot_names
@@ -49,7 +49,7 @@ _OF_EACH_YEAR = (
     record_summary,
     records.open_disputes,
     requirements.required_documents,
-    rules.awarding_bodies_by_title,
+    issuers.awarding_bodies_by_title,
     target_names,
 )
 

@@ -13,13 +13,16 @@ from pydantic_core import to_jsonable_python
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering.errors import require_found
 from services.reporting.filed_papers import outdated_results_and_papers
+from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.recording.records import read_paper_records
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.snapshot import ReadSnapshot
+from thidua.clock import WallClock
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
+    from datetime import datetime
 
     from services.archive.store import SealedLog
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
@@ -68,6 +71,12 @@ class Site:
     def answer(self, read: ReadSnapshot, data: Any) -> Answer[Any]:
         """Wrap *data* in the API's envelope."""
         return Answer(position=read.position, sandbox=self.sandbox, data=data)
+
+    def now(self, read: ReadSnapshot) -> datetime:
+        """Return the time that a page speaks of. In a sandbox or an earlier state, it is that of the last entry."""
+        if self.sandbox or read.is_earlier:
+            return last_arrival_time(read) or WallClock().now()
+        return WallClock().now()
 
     def query_cycle(self, cycle: str, question: Callable[[ReadSnapshot], Any]) -> Answer[Any]:
         """Answer *question* about a cycle, with its outdated results and the paper records that the data cites; an unknown cycle is a 404."""

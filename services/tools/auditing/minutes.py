@@ -109,16 +109,16 @@ def minutes_to_json_dict(minutes: CountingMinutes) -> dict[str, Any]:
 def format_minutes(minutes: CountingMinutes) -> str:
     """Format the figures of the counting minutes, one per line, for comparison with a printed copy."""
     ballot, names = minutes.ballot, minutes.names
-    issued = ballot.issued
-    if minutes.secret:
-        issued = minutes.secret.registered
+    figures = "\t–\t–\t–"
+    if slips := minutes.slips:
+        figures = f"\t{slips.issued}\t{slips.returned}\t{slips.valid}"
     lines = [
         f"{minutes.cycle} · {ballot.ballot} · {ballot.about}",
         concat(both("Hình thức", "mode"), "\t", _label("mode", ballot.mode)),
         concat(both("Tình trạng", "state"), "\t", _label("ballot state", ballot.state)),
         concat(
             both("Phát, thu, hợp lệ", "issued, returned, valid"),
-            f"\t{issued}\t{ballot.returned}\t{ballot.valid}",
+            figures,
         ),
         concat(
             both("Cần", "needed"),
@@ -146,6 +146,8 @@ def format_minutes(minutes: CountingMinutes) -> str:
             for line in minutes.lines
         ),
     ]
+    if slips and slips.added:
+        lines.append(concat(both("Ý kiến bằng văn bản", "in writing"), f"\t{slips.added}"))
     if minutes.by_hand:
         lines.append(concat(both("Giơ tay", "by hand"), f"\t{', '.join(minutes.by_hand)}"))
     if ballot.void_reason:

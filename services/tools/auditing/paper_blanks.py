@@ -17,10 +17,11 @@ from itertools import groupby
 from operator import itemgetter
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import SHORT_BLANK, DraftingInstruction, Signature
+from services.portal.core.documents.blocks import DraftingInstruction, Signature
 from services.portal.core.documents.dates import format_date
 from services.portal.core.documents.details import Details
 from services.portal.core.rendering.errors import InvalidDetailError
+from services.reporting.projections.registry.body_names import SHORT_BLANK
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
 from thidua.audit._office_package import Line, make_lines
 from thidua.audit._paper_differences import Difference, FilledBlank

@@ -188,7 +188,10 @@ def looked_at(form: Form, key: str, rules: Rules, values: Values) -> str | Decim
     if is_pass_fail(goal):
         return "Đạt ghi 1, không đạt ghi 0"
     sign = "≥" if goal.sense == "at-least" else "≤"
-    return f"{sign} {display_number(goal.value)} {goal.measure}"
+    limit = f"{sign} {display_number(goal.value)} {goal.measure}"
+    if goal.years:
+        return f"{limit} ({goal.years})"
+    return limit
 
 
 def title_in(form: Form, subject: str) -> str:

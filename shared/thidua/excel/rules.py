@@ -12,7 +12,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
-from pydantic import PrivateAttr, ValidationError
+from pydantic import Field, PrivateAttr, ValidationError
 
 from thidua._language import both, concat, fill, message_of
 from thidua.contracts import CONTRACTS, upcast, wire_names
@@ -26,6 +26,7 @@ from thidua.errors import RejectError, ThiduaError
 from thidua.excel._replay import Attributes, ReplayedYear, read_attributes
 from thidua.excel.faults import quoted
 from thidua.signing import parse_jws
+from thidua.words._targets import describe_counted_years
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -91,7 +92,8 @@ class Goal(Value):
     """
     A target in the cluster's yearly pledge.
 
-    The field ``of`` lists the units responsible for the target; it is empty if all units are.
+    The field ``of`` lists the units responsible for the target; it is empty if all units are. ``years`` says in
+    words which years' results count, unless each year is judged by itself.
     """
 
     code: str
@@ -100,6 +102,8 @@ class Goal(Value):
     value: Figure
     sense: str
     of: tuple[str, ...] = ()
+    # Left out when empty, so that earlier releases still read such a form.
+    years: str = Field(default="", exclude_if=lambda years: not years)
 
     def concerns(self, unit: str) -> bool:
         """Return whether *unit* is responsible for this target."""
@@ -324,12 +328,22 @@ def rules_of(
                 value=revised.get(t.target, t.value),
                 sense=t.sense,
                 of=t.of,
+                years=_counted_years(t, pledge),
             )
             for t in targets
         ),
         draft=pledge.version if pledge else 0,
         units=units,
     )
+
+
+def _counted_years(target: p.Target, pledge: p.PledgeDrafted | None) -> str:
+    if not (isinstance(target, p.TargetV2) and isinstance(pledge, p.PledgeDraftedV2)):
+        return ""
+    words = pledge.until and describe_counted_years(target.years, str(pledge.until))
+    if not words:
+        return ""
+    return words.vi
 
 
 def _find_single_cycle_in_events(events: tuple[RawEvent, ...]) -> str:

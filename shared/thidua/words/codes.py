@@ -489,6 +489,11 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "sum": ("tổng kết quả các năm", "the sum of all years"),
         "last": ("kết quả năm cuối", "the result of the last year"),
     },
+    "target verdict": {
+        "met": ("đạt", "met"),
+        "ahead": ("đang thực hiện", "in progress"),
+        "missed": ("chưa đạt", "not met"),
+    },
     "pass-fail": {"1": ("Đạt", "Pass"), "0": ("Không đạt", "Fail")},
     "sense": {"at-least": ("ít nhất", "at least"), "at-most": ("không quá", "at most")},
     "ground": {

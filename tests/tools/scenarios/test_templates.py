@@ -22,7 +22,7 @@ from services.reporting.database import open_engine
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.pledge.pledge_terms import Term
 from services.reporting.projections.registry.unit_queries import all_units
-from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
+from services.reporting.projections.rulebook.issuers import awarding_bodies_by_title
 from services.reporting.snapshot import read_snapshot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.duties import compute_task_list, format_task_list
@@ -210,10 +210,17 @@ def test_units_and_titles_are_of_the_kinds_that_their_people_name(
         "truong-hoc": "Trường tiểu học",
     }
     assert shown == {known.get(kind)}
-    titles = templates()[kind].regulation["titles"]
-    assert confers == {
-        one["code"]: one["authority_vi"] for one in titles if kind not in FIRST_REGULATION
+    own = {
+        "khoi-so": {"bang-khen-tinh", "co-tinh"},
+        "khoi-thuoc-so": {"giay-khen-so"},
+        "truong-hoc": {"giay-khen"},
     }
+    if kind not in FIRST_REGULATION:
+        for title in templates()[kind].regulation["titles"]:
+            if title["code"] in confers:
+                assert confers[title["code"]].decider.startswith(title["authority_vi"])
+            else:
+                assert title["code"] in own[kind]
 
 
 def test_a_pledge_over_several_years_goes_on_with_what_was_reported_before(

@@ -45,7 +45,7 @@ class State(SharedState):
     revised values of each target.
     """
 
-    targets: Mapping[str, p.Target] = field(default_factory=dict)
+    targets: Mapping[str, p.TargetV2] = field(default_factory=dict)
     results: Mapping[tuple[str, str], date] = field(default_factory=dict)
     revisions: Mapping[str, tuple[Decimal, ...]] = field(default_factory=dict)
 

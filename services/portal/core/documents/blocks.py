@@ -5,16 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias
 
+from services.reporting.projections.registry.body_names import DOTS, SHORT_BLANK
 from thidua.text import document_date
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
     from datetime import date, datetime
 
-SHORT_BLANK: Final = "…" * 2
-"""A short blank for a number or a date."""
-DOTS: Final = "…" * 10
-"""A long blank to be filled in by hand."""
 PERSON: Final = f"Ông (bà) {DOTS}"
 STATE: Final = "Cộng hòa xã hội chủ nghĩa Việt Nam"
 MOTTO: Final = "Độc lập - Tự do - Hạnh phúc"

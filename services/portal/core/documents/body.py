@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import (
-    DOTS,
     Annex,
     Block,
     BulletList,
@@ -17,6 +16,7 @@ from services.portal.core.documents.blocks import (
     Paragraph,
     Table,
 )
+from services.reporting.projections.registry.body_names import DOTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

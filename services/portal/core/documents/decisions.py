@@ -5,9 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.amounts import amount_with_words
-from services.portal.core.documents.blocks import SHORT_BLANK, Paragraph
+from services.portal.core.documents.blocks import Paragraph
 from services.portal.core.documents.signatures import authority_signature_blocks
-from services.portal.core.documents.signers import signer_title_for_organisation
+from services.reporting.projections.registry.body_names import (
+    SHORT_BLANK,
+    signer_title_for_organisation,
+)
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block

@@ -13,8 +13,9 @@ import unicodedata
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
-from services.portal.core.documents.blocks import DOTS, PERSON, SHORT_BLANK
+from services.portal.core.documents.blocks import PERSON
 from services.portal.core.rendering.errors import InvalidDetailError
+from services.reporting.projections.registry.body_names import DOTS, SHORT_BLANK
 from thidua.excel.cells import CellFaultError, day_of
 
 if TYPE_CHECKING:

@@ -7,21 +7,23 @@ from datetime import date
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from services.portal.core.documents.blocks import SHORT_BLANK, DraftingInstruction
+from services.portal.core.documents.blocks import DraftingInstruction
 from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.names import join_names
-from services.portal.core.documents.signers import title_issuer
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import cluster_report
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.pledge.pledge_queries import last_pledge_year
 from services.reporting.projections.recording.offices import Office, find_office
+from services.reporting.projections.registry.body_names import SHORT_BLANK
 from services.reporting.projections.registry.members import (
     day_within_year,
     list_year_members,
 )
 from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.rulebook.issuers import Issuer, awarding_bodies_by_title
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.scoring.ranking import (
     Ranking,
@@ -42,6 +44,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.rendering.formatting import Formatter
+    from services.portal.core.rendering.targets import TargetWording
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
     from services.reporting.projections.registry.unit_queries import UnitNameLookup
@@ -120,9 +123,13 @@ class DocumentData:
 
     def other_awarding_body(self, title: str) -> str | None:
         """Return the body that confers a title, which may be the cluster or dots, or ``None`` if the authority does."""
-        titles = self.regulation.titles if self.regulation else ()
-        names = self.cluster_name, self.authority_name, self.office.parent or ""
-        return next((title_issuer(each, *names) for each in titles if each.code == title), None)
+        if title not in self._issuers:
+            return None
+        return self._issuers[title].body
+
+    @cached_property
+    def _issuers(self) -> dict[str, Issuer]:
+        return awarding_bodies_by_title(self.read, self.cycle)
 
     def unknown_issuer_notices(self, titles: Iterable[str]) -> list[DraftingInstruction]:
         """Return a notice for each of the *titles* whose issuer is not fully known."""
@@ -261,11 +268,14 @@ class DocumentData:
         names, day = self._display_names, self.document_date
         return join_names(names.short_name(code, day) for code in self.sort_as_listed(codes))
 
+    @cached_property
+    def target_wording(self) -> TargetWording:
+        """The wording of the targets of the cycle's pledge."""
+        return self.formatter.targets(last_pledge_year(self.read, self.cycle))
+
     def format_target(self, target: PledgeTarget) -> str:
         """Format a pledge target as it was on the document's date."""
-        return self.formatter.format_pledge_target(
-            target.sense, self.target_value(target), target.measure
-        )
+        return self.target_wording.target(target, self.target_value(target))
 
     def target_value(self, target: PledgeTarget) -> str:
         """Return the value of a pledge target on the document's date."""

@@ -5,10 +5,11 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import SHORT_BLANK, Letterhead, place_and_date
+from services.portal.core.documents.blocks import Letterhead, place_and_date
 from services.portal.core.documents.names import slug
-from services.portal.core.documents.signers import parent_by_name, symbol_by_name
+from services.portal.core.documents.signers import symbol_by_name
 from services.reporting.projections.recording.offices import find_authority_office
+from services.reporting.projections.registry.body_names import SHORT_BLANK, parent_by_name
 from services.reporting.projections.registry.letterheads import letterhead
 from thidua.clock import local_day
 from thidua.deciding._same_name import is_same_name

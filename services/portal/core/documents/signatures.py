@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import DOTS, Block, Signature, Signatures
+from services.portal.core.documents.blocks import Block, Signature, Signatures
 from services.portal.core.documents.letterheads import body_key
 from services.portal.core.documents.signers import (
     Signer,
@@ -13,10 +13,10 @@ from services.portal.core.documents.signers import (
     roles_for_chair,
     roles_for_delegate,
     signer_for,
-    signer_title_for_organisation,
     statutory_head,
 )
 from services.reporting.projections.pledge.pledge_queries import find_signer_role
+from services.reporting.projections.registry.body_names import DOTS, signer_title_for_organisation
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -9,6 +9,7 @@ from itertools import zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.documents import blocks as b
+from services.reporting.projections.registry.body_names import SHORT_BLANK
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -17,7 +18,7 @@ if TYPE_CHECKING:
 
 _NAME: Final = re.compile("\0([^\0]+)\0([^\0]+)\0")
 """What stands for a name in a text: a label and the code of its bearer. No text of the log has this character."""
-_BLANK: Final = re.compile(f"(?:{b.SHORT_BLANK})+")
+_BLANK: Final = re.compile(f"(?:{SHORT_BLANK})+")
 _NUMBERED: Final = re.compile(r"\d\. ([^:]{1,30}): (.+)")
 _CLAUSE_END: Final = re.compile(r"[.,;:](?: |$)")
 _COMPUTED_COLUMNS: Final = frozenset({"TT", "Tỷ lệ"})
@@ -201,4 +202,4 @@ def _spell(text: str, names: dict[str, str]) -> str:
 
 
 def _fills_blank(before: str, after: str) -> bool:
-    return bool(after) and all(b.SHORT_BLANK in clause for clause in before.split("; "))
+    return bool(after) and all(SHORT_BLANK in clause for clause in before.split("; "))

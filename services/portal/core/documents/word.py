@@ -17,6 +17,7 @@ from services.portal.core.documents import blocks as a
 from services.portal.core.documents.packing import strip_timestamps, xml_safe
 from services.portal.core.documents.provenance import MAX_PROPERTY_LENGTH
 from services.portal.core.documents.word_template import WIDTH, blank_document, create_xml_element
+from services.reporting.projections.registry.body_names import DOTS
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -157,7 +158,7 @@ class _WordWriter:
         line.add_run(xml_safe(text)).italic = italic or None
         if text.endswith(":"):
             line.paragraph_format.keep_with_next = True
-        if a.DOTS in text:
+        if DOTS in text:
             # Justification would stretch the words before a blank that wraps to the next line.
             line.alignment = _LEFT
         return line
@@ -302,7 +303,7 @@ def _write_signature_field(cell: _Cell, signature: a.Signature, *, is_narrow: bo
     _add_formatted_text(cell.add_paragraph(), signature.instruction, size=12, italic=True)
     for text in signature.name_lines:
         name = cell.add_paragraph()
-        _add_formatted_text(name, text, bold=text != a.DOTS)
+        _add_formatted_text(name, text, bold=text != DOTS)
         name.paragraph_format.space_before = Pt(40)
 
 

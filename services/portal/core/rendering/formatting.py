@@ -24,6 +24,7 @@ from services.portal.core.rendering.fragments import (
 )
 from services.portal.core.rendering.navigation import REFUSAL_CATALOGUE
 from services.portal.core.rendering.office_years import name_office_year
+from services.portal.core.rendering.targets import TargetWording
 from services.reporting.projections.log.timeline_sentences import publisher_display_name
 from services.reporting.projections.recording.records import (
     Record,
@@ -38,16 +39,18 @@ from services.reporting.projections.registry.organisations import (
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.year_kinds import cluster_year_kind, year_kinds_under
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
+from services.reporting.projections.scoring.total_parts import name_part
 from services.reporting.projections.voting.ballot_queries import ballot_names
 from services.reporting.projections.voting.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
 )
 from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.projections.voting.void_reasons import translate_void_reason
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.contracts import CONTRACTS
-from thidua.contracts._pass_fail import PASSED, is_pass_fail_limit
+from thidua.contracts._pass_fail import PASSED
 from thidua.contracts._subject import parse_subject
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
@@ -59,6 +62,7 @@ from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
+    from datetime import datetime
 
     from pydantic import BaseModel
 
@@ -66,8 +70,10 @@ if TYPE_CHECKING:
     from services.reporting.outdated_marks import OutdatedResult
     from services.reporting.progress import Board, Cell, PendingStep
     from services.reporting.projections.awards.award_queries import Award
+    from services.reporting.projections.scoring.total_parts import TotalPart
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts.rulebook import ScoringTableV4
 
 NOTHING: Final = "–"
 _INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
@@ -533,18 +539,28 @@ class Formatter:
         """Format the result for a pass/fail target."""
         return self.label("pass-fail", "1" if Decimal(result) >= PASSED else "0")
 
-    def format_pledge_target(self, sense: str, value: str, measure: str) -> str:
-        """Format a pledge target, such as ``ít nhất 80%`` or ``giảm không quá 30%``."""
-        if is_pass_fail_limit(sense, value, measure):
-            return self.pass_or_fail(value)
-        number, comparison = Decimal(value), self.label("sense", sense)
-        if number < 0:
-            comparison = {
-                "at-least": self.t("giảm không quá", "a fall of at most"),
-                "at-most": self.t("giảm ít nhất", "a fall of at least"),
-            }[sense]
-        gap = "" if measure == "%" else " "
-        return f"{comparison} {self.number(str(abs(number)))}{gap}{measure}"
+    def targets(self, until: int | None) -> TargetWording:
+        """Return the wording of the targets of a pledge that lasts *until* a year."""
+        return TargetWording(self, until)
+
+    def name_total_part(self, part: TotalPart, table: ScoringTableV4 | None) -> str:
+        """Return the name of a part of a total under a scoring *table*."""
+        cap = ""
+        if table is not None and table.bonus_cap is not None:
+            cap = self.points(str(table.bonus_cap))
+        return name_part(part.reason, cap, self)
+
+    def void_reason(self, reason: str | None) -> str:
+        """Return why a ballot is void: the judge's reason in the page's language, or what a person wrote."""
+        if self.english and (english := translate_void_reason(reason or "")):
+            return english
+        return self.user_text(reason)
+
+    def ballot_state(self, ballot: Ballot, now: datetime) -> str:
+        """Return a ballot's state. It stays open in the read models until its service has closed it."""
+        if ballot.state == "open" and ballot.closes and parse_instant(ballot.closes) <= now:
+            return self.t("Đã hết giờ, chờ đóng", "Its time is up, and it is about to close")
+        return self.label("ballot state", ballot.state)
 
     def describe_ballot_outcome(
         self, ballot: Ballot, called: Mapping[str, str] | None = None

@@ -24,6 +24,7 @@ from services.portal.core.workspace.cells import (
 )
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.recorded import RecordedYear
+from services.reporting.projections.pledge.pledge_queries import last_pledge_year
 from thidua.client.validation import faults_in
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
@@ -44,6 +45,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.portal.core.rendering.formatting import Formatter
+    from services.portal.core.rendering.targets import TargetWording
     from services.portal.core.workspace.draft import Draft
     from services.portal.core.workspace.facts import Fact, Fault
     from services.portal.core.workspace.recorded import RecordedItem
@@ -241,6 +243,10 @@ class YearEditor:
     @cached_property
     def is_authority(self) -> bool:
         return self.request.source == f"/authorities/{parse_subject(self.cycle).authority}"
+
+    @cached_property
+    def target_wording(self) -> TargetWording:
+        return self.formatter.targets(last_pledge_year(self.request.read, self.cycle))
 
     @cached_property
     def judge_version(self) -> int:

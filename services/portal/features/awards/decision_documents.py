@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.amounts import amount_with_words
 from services.portal.core.documents.blocks import (
-    SHORT_BLANK,
     Annex,
     Column,
     DraftingInstruction,
@@ -22,12 +21,15 @@ from services.portal.core.documents.decisions import closing_articles, reward_cl
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.meetings import cite_minutes
 from services.portal.core.documents.openings import decision_opening
-from services.portal.core.documents.signers import signer_title_for_organisation
 from services.portal.core.documents.subjects import YEAR
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
 from services.portal.features.conference.minutes import proposing_conference
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.progress_queries import read_award_progress
+from services.reporting.projections.registry.body_names import (
+    SHORT_BLANK,
+    signer_title_for_organisation,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

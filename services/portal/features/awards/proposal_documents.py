@@ -7,8 +7,6 @@ from math import inf
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import (
-    DOTS,
-    SHORT_BLANK,
     Annex,
     BulletList,
     Column,
@@ -40,7 +38,6 @@ from services.portal.core.documents.signatures import (
     signature_block,
     unit_head_signature,
 )
-from services.portal.core.documents.signers import submission_addressee
 from services.portal.core.documents.subjects import year_subject_if
 from services.portal.features.conference.minutes import proposing_conference
 from services.portal.features.reports.documents import target_results
@@ -49,6 +46,11 @@ from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.statistics import awards_only_imported
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossier_queries import list_dossiers
+from services.reporting.projections.registry.body_names import (
+    DOTS,
+    SHORT_BLANK,
+    submission_addressee,
+)
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from thidua.contracts._subject import parse_subject
 

@@ -11,11 +11,11 @@ from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     format_percentage,
     remark_on_blank_votes,
-    slips_returned,
 )
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.voting.ballot_queries import ballot_details
 from services.reporting.projections.voting.conclusion import describe_ballot_outcome
+from services.reporting.projections.voting.slips import count_slips
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block
@@ -92,15 +92,18 @@ def _describe_voting_method(data: DocumentData, ballot: Ballot) -> str:
 
 
 def _describe_vote_counts(data: DocumentData, ballot: Ballot) -> str:
+    slips = count_slips(data.read, data.cycle, ballot)
+    if slips is None:
+        return ""
     written = f", trong đó {ballot.written} ý kiến bằng văn bản" if ballot.written else ""
     if ballot.mode == "roll-call":
         return (
-            f"Có {ballot.returned} đơn vị biểu quyết{written}{remark_on_blank_votes(data, ballot)}."
+            f"Có {slips.returned} đơn vị biểu quyết{written}{remark_on_blank_votes(data, ballot)}."
         )
-    added = f", cộng thêm {ballot.written} ý kiến bằng văn bản" if ballot.written else ""
+    added = f", cộng thêm {slips.added} ý kiến bằng văn bản" if slips.added else ""
     return (
-        f"{describe_slips_issued(data, ballot)}; thu về: {slips_returned(ballot)}{added}; "
-        f"hợp lệ: {ballot.valid}; không hợp lệ: {sum(ballot.invalid.values())}."
+        f"{describe_slips_issued(ballot, slips)}; thu về: {slips.returned}{added}; "
+        f"hợp lệ: {slips.valid}; không hợp lệ: {slips.invalid}."
     )
 
 

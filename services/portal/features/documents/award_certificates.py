@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.core.documents.blocks import DOTS, SHORT_BLANK
 from services.portal.core.documents.certificates import Certificate
 from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.legal_bases import decision_number
@@ -14,6 +13,7 @@ from services.portal.features.commendations.documents import commended_person
 from services.reporting.projections.awards.award_queries import Award, read_awards
 from services.reporting.projections.commendations import Commendation, list_commendations
 from services.reporting.projections.log.corrections import items_in_order
+from services.reporting.projections.registry.body_names import DOTS, SHORT_BLANK
 from services.reporting.projections.year.cycles import all_cycles
 from thidua.contracts import ballots as b
 from thidua.contracts.commendations import CommendationDecided

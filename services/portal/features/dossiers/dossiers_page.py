@@ -16,6 +16,7 @@ from services.portal.core.signing.batches import find_batches
 from services.portal.features.documents.dossier import uploaded_files
 from services.portal.features.dossiers.dossiers import group_by_section, proposed_units
 from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.council_results import read_council_results
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts._subject import parse_subject
@@ -73,6 +74,7 @@ class _DossierPages(DeskPages):
                 of_year=of_year,
                 files=proposed_units(read, cycle, desk_request.now, required),
                 awards=read_awards(read, cycle),
+                council_results=read_council_results(read, cycle),
                 required=required,
                 most_bytes=MAX_DOSSIER_BYTES,
                 signatures=read_signature_findings(read, cycle),

@@ -57,8 +57,11 @@ def _pledge_as_event(drafted: Pledge) -> p.PledgeDraftedV3 | None:
             "value": target.value,
             "sense": target.sense,
             "of": target.of,
+            "years": target.years,
         }
         for target in drafted.targets
     ]
     document = {"version": drafted.version, "theme": drafted.theme, "text": drafted.text}
-    return p.PledgeDraftedV3.model_validate_json(json.dumps({**document, "targets": targets}))
+    return p.PledgeDraftedV3.model_validate_json(
+        json.dumps({**document, "targets": targets, "until": drafted.until})
+    )

@@ -17,17 +17,21 @@ from services.portal.core.documents.letterheads import complete_number
 from services.portal.core.documents.signatures import signature_block
 from services.portal.core.documents.signers import (
     Signer,
-    SignerTitle,
     head_for_position,
-    issuing_body,
     roles_for_body,
     signer_for,
-    signer_title_for_organisation,
-    submission_addressee,
 )
 from services.portal.core.field_names import with_fields
 from services.portal.features.honours.reasons import describe_condition, outcome_words
 from services.portal.features.honours.year_decisions import certified_titles
+from services.reporting.projections.registry.body_names import (
+    DOTS,
+    SHORT_BLANK,
+    SignerTitle,
+    issuing_body,
+    signer_title_for_organisation,
+    submission_addressee,
+)
 from thidua._honours.eligibility import Verdict
 from thidua._honours.evaluation import paid_titles, votes_needed
 from thidua.deciding._same_name import is_same_name, name_identity
@@ -167,7 +171,7 @@ class Papers:
         sitting = self._sitting
         self._details = self._details.of_document(f"ca-nhan-{sitting.office}-{sitting.part}/{name}")
 
-    def _line(self, key: str, label: str, usual: str | None = None, empty: str = a.DOTS) -> str:
+    def _line(self, key: str, label: str, usual: str | None = None, empty: str = DOTS) -> str:
         """Return a typed detail, or else its *usual* text, which the field shows as assumed. A key that ends in a slash is the office's."""
         key += self._sitting.office * key.endswith("/")
         return self._details.line(key, label, empty, assumed=usual or "")
@@ -187,7 +191,7 @@ class Papers:
     @property
     def _place(self) -> str:
         usual = self._texts["place"] or self._sitting.letterhead.place
-        return self._line("dia-danh/", "Nơi ban hành văn bản", usual, a.SHORT_BLANK * 3)
+        return self._line("dia-danh/", "Nơi ban hành văn bản", usual, SHORT_BLANK * 3)
 
     @property
     def _head(self) -> SignerTitle:
@@ -233,7 +237,7 @@ class Papers:
         if title.kind != "title":
             name = self._line(f"ten-khen-thuong/{key}", f"Tên đầy đủ của {name}", name)
         issuer = self._line(f"cap-tang/{key}", f"Cấp tặng {title.name_vi}", named)
-        if issuer != a.DOTS:
+        if issuer != DOTS:
             parent = self._texts["parent"] or self._sitting.letterhead.parent or ""
             body = issuing_body(issuer, self._superior, parent)
             issuer = signer_title_for_organisation(body).in_full
@@ -292,13 +296,13 @@ class Papers:
 
     def _number_and_day(self, sign: str, symbol: str) -> tuple[str, date | None]:
         """Return a paper's typed number, completed with its type and symbol, and its date."""
-        number = self._details.line("so", "Số", a.SHORT_BLANK)
+        number = self._details.line("so", "Số", SHORT_BLANK)
         return complete_number(number, f"{sign}-{symbol}"), self._details.day("ngay", "Ngày")
 
     @property
     def _symbol(self) -> str:
         return self._line(
-            "ky-hieu/", "Chữ viết tắt tên cơ quan", self._sitting.usual_symbol, a.SHORT_BLANK
+            "ky-hieu/", "Chữ viết tắt tên cơ quan", self._sitting.usual_symbol, SHORT_BLANK
         )
 
     @property
@@ -309,7 +313,7 @@ class Papers:
 
     @property
     def _decision_number(self) -> str:
-        return complete_number(self._texts["number"] or a.SHORT_BLANK, f"QĐ-{self._symbol}")
+        return complete_number(self._texts["number"] or SHORT_BLANK, f"QĐ-{self._symbol}")
 
     @property
     def _other_decisions(self) -> str:
@@ -394,17 +398,17 @@ class Papers:
             )
 
     def _minutes(self) -> Iterator[a.Block]:
-        sitting, size = self._sitting, self._sitting.council_size or a.SHORT_BLANK
+        sitting, size = self._sitting, self._sitting.council_size or SHORT_BLANK
         details, (number, day) = self._details, self._number_and_day("BB", self._council_symbol)
         chair = self._office_key("chu-tich-hoi-dong"), "Chủ tịch Hội đồng"
         secretary = self._office_key("thu-ky-hoi-dong"), "Thư ký Hội đồng"
         yield self._council_letterhead(number, day)
         yield a.DRAFT_NOTICE
         yield a.Title("BIÊN BẢN", f"Họp xét danh hiệu thi đua, khen thưởng năm {self._year}")
-        start = details.line("gio", "Giờ bắt đầu, ví dụ 8 giờ 30", f"{a.SHORT_BLANK} giờ")
+        start = details.line("gio", "Giờ bắt đầu, ví dụ 8 giờ 30", f"{SHORT_BLANK} giờ")
         yield a.Paragraph(f"Thời gian: {start}, {format_date(day)}.")
         yield a.Paragraph(end_with_full_stop(f"Địa điểm: {details.line('dia-diem', 'Địa điểm')}"))
-        present = details.line("co-mat", "Số thành viên có mặt", a.SHORT_BLANK)
+        present = details.line("co-mat", "Số thành viên có mặt", SHORT_BLANK)
         yield a.Paragraph(
             f"{_COUNCIL} {self._office} có {size} thành viên; có mặt {present} thành viên."
         )
@@ -419,7 +423,7 @@ class Papers:
             )
             more: list[tuple[a.Column, Callable[[Row], str]]] = []
             if title.votes is not None:
-                needed = votes_needed(title, sitting.council_size) or a.SHORT_BLANK
+                needed = votes_needed(title, sitting.council_size) or SHORT_BLANK
                 yield a.Paragraph(
                     f"Hội đồng bỏ phiếu; cần ít nhất {needed} phiếu đồng ý ({title.votes}% số thành viên)."
                 )
@@ -435,7 +439,7 @@ class Papers:
                 yield a.Paragraph(f"Chưa đủ số liệu để xét {award} đối với: {'; '.join(unknown)}.")
         if held := [self._named(row.record) for row in sitting.rows.values() if row.record.on_hold]:
             yield a.Paragraph(f"Chưa xét trong đợt này: {'; '.join(held)}.")
-        end = details.line("gio-ket-thuc", "Giờ kết thúc", f"{a.SHORT_BLANK} giờ")
+        end = details.line("gio-ket-thuc", "Giờ kết thúc", f"{SHORT_BLANK} giờ")
         yield a.Paragraph(
             f"Hội đồng trình {self._head.in_full} xem xét, quyết định. Cuộc họp kết thúc lúc {end} cùng ngày./."
         )
@@ -448,12 +452,12 @@ class Papers:
 
     def _votes(self, title: Honour, row: Row) -> str:
         votes = row.record.entry(title.short).votes
-        return a.SHORT_BLANK if votes is None else f"{votes}/{self._sitting.council_size}"
+        return SHORT_BLANK if votes is None else f"{votes}/{self._sitting.council_size}"
 
     def _conclusion(self, title: Honour, row: Row) -> str:
         result = row.results[title.short]
         if result.is_open:
-            return a.SHORT_BLANK
+            return SHORT_BLANK
         mark = " (*)" * self._grounds(title)(row).endswith("(*)")
         if result.outcome == "exception":
             return f"Ngoại lệ theo ý kiến thủ trưởng: {row.record.entry(title.short).reason}"
@@ -551,7 +555,7 @@ class Papers:
 
     @staticmethod
     def _money(amount: int) -> str:
-        return display_number(amount) if amount else a.SHORT_BLANK * 3
+        return display_number(amount) if amount else SHORT_BLANK * 3
 
     def _proposal(self) -> Iterator[a.Block]:
         superior, issued = (
@@ -636,7 +640,7 @@ class Papers:
         )
         yield a.Paragraph(f"Bằng chữ: {amount_in_words(sitting.total)}.")
         yield a.Paragraph(
-            f"Chi theo Quyết định số {self._decision_number} {document_date(day) if day else a.DOTS} của {self._head.in_full}./."
+            f"Chi theo Quyết định số {self._decision_number} {document_date(day) if day else DOTS} của {self._head.in_full}./."
         )
         yield a.Signatures(
             (

@@ -499,14 +499,13 @@ def _preview_targets(year: YearEditor, account: Account) -> Preview:
         [target.model_dump(mode="json", exclude_none=True) for target in imported],
         ensure_ascii=False,
     )
-    show = year.formatter.format_pledge_target
     return Preview(
         [(Word("Chỉ tiêu", "Targets"), len(imported))],
         [targets.NAME.label, targets.VALUE.label, UNIT.label],
         [
             (
                 item.name_vi,
-                show(item.sense, str(item.value), item.measure),
+                year.target_wording.target(item),
                 ", ".join(map(year.formatter.name, item.of))
                 or year.t(EVERY_UNIT.vi, EVERY_UNIT.en),
             )

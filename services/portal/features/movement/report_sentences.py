@@ -5,11 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import DOTS, Paragraph
+from services.portal.core.documents.blocks import Paragraph
 from services.portal.core.documents.body import end_with_full_stop, list_with_introduction
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.movement import list_good_practice_examples
+from services.reporting.projections.registry.body_names import DOTS
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block

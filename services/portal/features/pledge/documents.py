@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import (
-    DOTS,
     Annex,
     BulletList,
     Column,
@@ -37,6 +36,7 @@ from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
 from services.reporting.projections.pledge.pledges import launches, pledges
 from services.reporting.projections.recording.records import paper_records_at_positions
+from services.reporting.projections.registry.body_names import DOTS
 from services.reporting.projections.year.board import last_valid_day
 from services.reporting.projections.year.cycles import steps
 
@@ -102,9 +102,7 @@ def signed_targets_table(data: DocumentData, agreed: Pledge) -> Table:
     """Build the table of the targets as they were signed, without later revisions."""
     rows = []
     for place, target in enumerate(agreed.targets, 1):
-        asked = data.formatter.format_pledge_target(
-            target.sense, target.first_value, target.measure
-        )
+        asked = data.target_wording.target(target, target.first_value)
         whose = data.join_unit_names(target.of) if target.of else "Các đơn vị"
         rows.append((f"{place}", target.name_vi, asked, whose))
     columns = (
@@ -286,8 +284,8 @@ def _revisions_annex(data: DocumentData, agreed: Pledge) -> list[Block]:
         (
             data.formatter.format_date(revision["rx"]),
             target.name_vi,
-            data.formatter.format_pledge_target(target.sense, target.first_value, target.measure),
-            data.formatter.format_pledge_target(target.sense, revision["value"], target.measure),
+            data.target_wording.target(target, target.first_value),
+            data.target_wording.target(target, revision["value"]),
             revision["reason"],
         )
         for revision, target in sorted(revisions, key=lambda pair: pair[0]["position"])

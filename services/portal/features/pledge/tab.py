@@ -211,13 +211,12 @@ def _registration_page(year: YearEditor, own: _Registration) -> Table:
 def _signing_page(year: YearEditor, pledge: _Pledge) -> Table:
     """Return the pledge to read, also for an officer who could edit it, and the signer's own signature."""
     t, code, text = year.t, year.request.code, pledge.text
-    signature, targets = pledge.signatures[code], []
-    for target in pledges.targets_in_force(year.ledger.pledges, year.cycle):
-        if code in (target.of or [code]):
-            aim = year.formatter.format_pledge_target(
-                target.sense, str(target.value), target.measure
-            )
-            targets.append(Row(target.name_vi, [Cell(aim)]))
+    signature = pledge.signatures[code]
+    targets = [
+        Row(target.name_vi, [Cell(year.target_wording.target(target))])
+        for target in pledges.targets_in_force(year.ledger.pledges, year.cycle)
+        if code in (target.of or [code])
+    ]
     agrees = t("Đơn vị đồng ý ký giao ước này", "Our unit signs this pledge")
     rows = [
         *(Row(x.label, [Cell(x.text or x.placeholder, x.kind)]) for x in (text.theme, text.text)),

@@ -229,7 +229,9 @@ def target_table(year: YearEditor, text: PledgeText) -> Table:
         ) != whose:
             rows.append(Row(names or t("Mọi đơn vị", "Every unit"), [], "section"))
         whose = names
-        rows.append(Row("", list(cells.values())))
+        years = year.target_wording.counted_years(dumped_field(p.TargetV2, known, "years", "each"))
+        noted = cells | {"value": replace(cells["value"], note=years or cells["value"].note)}
+        rows.append(Row("", list(noted.values())))
     link = t("Nhập từ tệp", "Import a file"), year.desk_url(f"nhap/chi-tieu/{year.cycle}")
     return Table(
         t("Chỉ tiêu, nếu có", "Targets, if any"),

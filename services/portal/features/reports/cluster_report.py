@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import DOTS, Annex, Paragraph, Subheading
+from services.portal.core.documents.blocks import Annex, Paragraph, Subheading
 from services.portal.core.documents.body import (
     assemble_document,
     end_with_full_stop,
@@ -41,6 +41,7 @@ from services.portal.features.scoring.documents import (
 from services.reporting.projections.conference import conferences
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.registry.body_names import DOTS
 from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.year.board import read_progress_board

@@ -6,7 +6,7 @@ from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import DOTS, Column, Paragraph, Table
+from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.documents.body import (
     assemble_document,
     list_with_introduction,
@@ -28,11 +28,11 @@ from services.portal.features.reports.figures import (
     PAPER_REPORT_SUMMARY,
     figure_name,
 )
-from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
+from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.pledge.target_results import carried_over, declining_units
+from services.reporting.projections.registry.body_names import DOTS
 from services.reporting.projections.reports.report_queries import find_report, submitted_reports
 from services.reporting.seasons import half_year_end
-from thidua.contracts.base import format_points
 from thidua.deciding._pledge import target_applies
 
 if TYPE_CHECKING:
@@ -40,7 +40,6 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
 _HEADINGS_BY_KIND: Final = {
     "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),
@@ -129,15 +128,6 @@ def units_with_report_content(kind: str) -> Callable[[DocumentData], list[str]]:
     ]
 
 
-def _format_result(data: DocumentData, target: PledgeTarget, value: str, counted: str) -> str:
-    """Format a target's result with its unit of measure and, for a multi-year target, the cumulative total."""
-    if target.is_pass_fail:
-        return data.formatter.pass_or_fail(value)
-    measure = target.measure if target.measure == "%" else f" {target.measure}"
-    text = f"{data.formatter.number(value)}{measure}"
-    return f"{text} (lũy kế {data.formatter.number(counted)})" if target.years == "sum" else text
-
-
 def target_results(data: DocumentData, until: date, report_kind: str = "yearly") -> list[Block]:
     """Return the table of the unit's targets and its results up to a day, or nothing if it has no targets."""
     agreed = find_pledge(data.read, data.cycle)
@@ -153,13 +143,11 @@ def target_results(data: DocumentData, until: date, report_kind: str = "yearly")
         if own is None:
             rows.append((f"{place}", target.name_vi, asked, NOTHING, "chưa có số liệu"))
             continue
-        counted = format_points(
-            own.value + carried_over(data.read, data.cycle, target.target).get(data.about, 0)
-        )
-        reached = _format_result(data, target, format_points(own.value), counted)
-        short = "đang thực hiện" if target.ahead else "chưa đạt"
-        met = "đạt" if meets_target(counted, data.target_value(target), target.sense) else short
-        rows.append((f"{place}", target.name_vi, asked, reached, met))
+        earlier = carried_over(data.read, data.cycle, target.target).get(data.about, 0)
+        result = target.count(own.value, earlier, data.target_value(target))
+        reached = data.target_wording.result(target, result, measure=True)
+        verdict = data.formatter.label("target verdict", result.verdict)
+        rows.append((f"{place}", target.name_vi, asked, reached, verdict))
     columns = (
         Column("TT", 10, figures=True),
         Column("Chỉ tiêu", 60),

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.reports.earlier_results import values_until
-from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
+from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.pledge.target_results import (
     ReportedValue,
     carried_over,
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.blocks import Block
     from services.portal.core.documents.document_data import DocumentData
+    from services.reporting.projections.pledge.counted_results import CountedResult
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
 PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy."
@@ -131,7 +132,6 @@ def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Blo
     rows = []
     for number, figure in enumerate(figures, 1):
         target = figure.target
-        met = sum(_is_target_met(data, figure, unit) for unit in figure.values)
         comparison = (
             _format_number(data, figure.sum_or_mean(figure.previous.values())),
             _format_change(data, figure.year_on_year_change),
@@ -145,7 +145,7 @@ def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Blo
                 if figure.values
                 else NOTHING,
                 *(comparison if compares else ()),
-                f"{met}/{len(figure.values)}" if target and figure.values else NOTHING,
+                _share_on_target(data, figure),
             )
         )
     earlier = (Column("Năm trước", 20, figures=True), Column("Tăng, giảm", 19, figures=True))
@@ -174,13 +174,11 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
     if figure.is_pass_fail:
         return _verdict_table(data, figure)
 
-    def comparison_cells(
-        now: Decimal | None, before: Decimal | None, change: Decimal | None
-    ) -> list[str]:
+    def comparison_cells(now: str, before: Decimal | None, change: Decimal | None) -> list[str]:
         comparison = (
             [_format_number(data, before), _format_change(data, change)] if figure.previous else []
         )
-        return [_format_number(data, now), *comparison]
+        return [now, *comparison]
 
     expected = _expected_units(data, figure)
     rows = []
@@ -196,12 +194,12 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
             (
                 f"{number}",
                 data.unit_full_name(unit),
-                *comparison_cells(now, before, change),
+                *comparison_cells(_result_text(data, figure, unit), before, change),
                 verdict,
             )
         )
     overall = (
-        figure.sum_or_mean(figure.values.values()),
+        _format_number(data, figure.sum_or_mean(figure.values.values())),
         figure.sum_or_mean(figure.previous.values()),
     )
     rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *comparison_cells(*overall, figure.year_on_year_change), ""))  # fmt: skip
@@ -228,7 +226,7 @@ def _expected_units(data: DocumentData, figure: ReportedFigure) -> set[str]:
 
 def _verdict_table(data: DocumentData, figure: ReportedFigure) -> Table:
     expected = _expected_units(data, figure)
-    verdicts = {unit: data.formatter.pass_or_fail(value) for unit, value in figure.values.items()}
+    verdicts = {unit: _result_text(data, figure, unit) for unit in figure.values}
     rows = tuple(
         (f"{number}", data.unit_full_name(unit), verdicts.get(unit, "Chưa báo cáo"))
         for number, unit in enumerate(data.sort_as_listed({*expected, *verdicts}), 1)
@@ -265,20 +263,37 @@ def describe_units_on_target(data: DocumentData, figures: list[ReportedFigure]) 
     return [Paragraph(text)] if units else []
 
 
+def _count(data: DocumentData, figure: ReportedFigure, unit: str) -> CountedResult | None:
+    target = figure.target
+    if target is None:
+        return None
+    earlier = figure.carried_over.get(unit, 0)
+    return target.count(figure.values[unit], earlier, data.target_value(target))
+
+
+def _result_text(data: DocumentData, figure: ReportedFigure, unit: str) -> str:
+    if unit in figure.values and figure.target and (result := _count(data, figure, unit)):
+        return data.target_wording.result(figure.target, result)
+    return _format_number(data, figure.values.get(unit))
+
+
 def _target_status_text(data: DocumentData, figure: ReportedFigure, unit: str) -> str:
-    if figure.target is None:
+    result = _count(data, figure, unit)
+    if result is None:
         return ""
-    if _is_target_met(data, figure, unit):
-        return "Đạt"
-    return "Đang thực hiện" if figure.target.ahead else "Chưa đạt"
+    return data.formatter.label("target verdict", result.verdict).capitalize()
 
 
 def _is_target_met(data: DocumentData, figure: ReportedFigure, unit: str) -> bool:
-    target = figure.target
-    if target is None:
-        return False
-    earlier = figure.carried_over.get(unit, 0)
-    return meets_target(str(figure.values[unit] + earlier), data.target_value(target), target.sense)
+    result = _count(data, figure, unit)
+    return result is not None and result.verdict == "met"
+
+
+def _share_on_target(data: DocumentData, figure: ReportedFigure) -> str:
+    if figure.target is None or not figure.values:
+        return NOTHING
+    met = sum(_is_target_met(data, figure, unit) for unit in figure.values)
+    return data.target_wording.share_on_target(figure.target, met, len(figure.values))
 
 
 def _figure_heading(figure: ReportedFigure) -> str:

@@ -283,13 +283,13 @@ def _result_title(year: YearEditor) -> str:
     return year.t("Kết quả thực hiện chỉ tiêu giao ước", "Results for the pledge's targets")
 
 
-def _target_row(year: YearEditor, target: p.Target, cells: Sequence[Cell]) -> Row:
-    hint = year.formatter.format_pledge_target(target.sense, str(target.value), target.measure)
+def _target_row(year: YearEditor, target: p.TargetV2, cells: Sequence[Cell]) -> Row:
+    hint = year.target_wording.target(target)
     return Row(target.name_vi, cells, hint="" if is_pass_fail(target) else hint)
 
 
 def _result_table(
-    year: YearEditor, targets: Sequence[p.Target], results: Mapping[tuple[str, str], _Result]
+    year: YearEditor, targets: Sequence[p.TargetV2], results: Mapping[tuple[str, str], _Result]
 ) -> Table:
     t, formatter, units = year.t, year.formatter, year.members
     rows = [

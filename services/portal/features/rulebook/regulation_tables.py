@@ -100,7 +100,12 @@ class _RegulationCells:
             )
         label = f"{name}: {t('hệ số tiền thưởng', 'reward multiple')}"
         multiple = Decimal(dumped_field(TitleV2, title, "multiple", 0)) or None
-        return _Title(title, quota, self._cell(year, f"{key}/he-so", "number", label, multiple))
+        cell = self._cell(year, f"{key}/he-so", "number", label, multiple)
+        factor = dumped_field(TitleV2, title, "factor", 1)
+        if factor != 1:
+            note = t(f"Tập thể được gấp {factor} lần", f"Times {factor} for a collective")
+            cell = year.declare(replace(cell, note=note))
+        return _Title(title, quota, cell)
 
     def facts(self) -> Iterator[Fact]:
         document, is_new = self.basis.document, self.basis.regulation is None
@@ -208,9 +213,10 @@ def _tables(year: YearEditor, cells: _RegulationCells) -> list[Table]:
         if len(year.registry.clusters) > 1
         else ""
     )
+    step = year.formatter.money(cells.further.applied_to(cells.data)["reward_step"])
     money = t(
-        "Tiền thưởng bằng hệ số nhân mức lương cơ sở.",
-        "The reward is the multiple times the base salary.",
+        f"Tiền thưởng bằng hệ số nhân mức lương cơ sở vào ngày quyết định, làm tròn lên đến {step}.",
+        f"The reward is the multiple times the base salary on the day of the decision, rounded up to {step}.",
     )
     regimes = {law.regime(date(number, 12, 31)) for number in (cells.year - 1, cells.year)}
     if basis.regulation is None and basis.last_year and len(regimes) > 1:

@@ -5,14 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.core.documents.blocks import SHORT_BLANK
 from services.portal.core.documents.names import slug
-from services.portal.core.documents.signers import THE_AUTHORITY, title_issuer
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.features.rulebook.spare_rows import spare_keys
-from services.reporting.projections.recording.offices import find_office
+from services.reporting.projections.registry.body_names import SHORT_BLANK
+from services.reporting.projections.rulebook.issuers import THE_AUTHORITY, find_issuer
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding._same_name import is_same_name
@@ -124,17 +123,11 @@ class TitleCells:
 
 
 def _with_issuer_hint(year: YearEditor, title: dict[str, Any], cell: Cell) -> Cell:
-    authority = year.frame.authority
-    body = title_issuer(
-        TitleV2.model_construct(**title),
-        year.registry.clusters[year.frame.cluster],
-        year.formatter.full_name(authority),
-        find_office(year.request.read, authority).parent or "",
-    )
-    if SHORT_BLANK in (body or ""):
+    issuer = find_issuer(year.request.read, year.cycle, TitleV2.model_construct(**title))
+    if issuer and SHORT_BLANK in issuer.body:
         cell = replace(
             cell, note=year.t("Chưa rõ: hãy ghi đầy đủ.", "Not known: enter it in full.")
         )
-    elif body is None:
+    elif issuer is None:
         cell = replace(cell, placeholder=THE_AUTHORITY)
     return year.declare(cell)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from dataclasses import replace
 from decimal import Decimal
 from itertools import groupby
 from typing import TYPE_CHECKING, Final
@@ -27,7 +28,6 @@ from services.reporting.projections.scoring.ranking import (
     find_ranking,
     ranking_history,
     ranking_versions,
-    self_scores,
 )
 from services.reporting.projections.scoring.score_queries import (
     find_self_score_sheet,
@@ -39,6 +39,7 @@ from services.reporting.projections.scoring.score_queries import (
     read_unit_scores,
 )
 from services.reporting.projections.scoring.self_scores import read_self_scores
+from services.reporting.projections.scoring.total_parts import parts_beside_reasons
 from thidua.contracts.rulebook import parents
 from thidua.deciding._exemption_text import describe_exemption
 
@@ -294,7 +295,7 @@ def ranking_table(
     )
     old_ranks = {line.unit: f"{line.rank}" for line in previous.rows} if previous else {}
     columns = _POINT_COLUMNS | (_AGREED_COLUMN if has_agreed_scores(data.read, data.cycle) else {})
-    scored = self_scores(data.read, ranked)
+    scored = {line.unit for line in ranked.rows if line.has_self_score}
     # The extra columns need the room of those that contain only zeros.
     points = {
         field: column
@@ -333,8 +334,14 @@ def ranking_table(
 def ranking_notes(data: DocumentData, ranked: Ranking) -> list[Paragraph]:
     """Explain what the self-scores leave out, who is exempt from a deadline, and why units with equal points have different ranks."""
     notes, own = [], read_self_scores(data.read, data.cycle)
-    if any(own[unit].bonus for unit in self_scores(data.read, ranked) if unit in own):
+    if any(own[one.unit].bonus for one in ranked.rows if one.has_self_score and one.unit in own):
         notes.append(Paragraph("Điểm tự chấm chưa gồm điểm thưởng do đơn vị đề nghị."))
+    for line in ranked.rows:
+        if any(part.reason == "floor" for part in parts_beside_reasons(line, None)):
+            name = data.unit_full_name(line.unit)
+            notes.append(
+                Paragraph(f"{name} có điểm trừ lớn hơn số điểm đạt được, nên tổng điểm là 0.")
+            )
     for exemption in exemptions_of_ranking(data.read, ranked):
         sentence = describe_exemption(exemption, data.join_unit_names([exemption.unit]))
         notes.append(Paragraph(f"{sentence.vi}."))
@@ -401,12 +408,13 @@ def _adjustment_entries(
         row["position"]: names.get(row["adjustment"])
         for row in list_adjustments(data.read, data.cycle, line.unit)
     }
+    if ranked.outdated:
+        earlier = [one for one in line.reasons if (one["position"] or 0) < ranked.position]
+        line = replace(line, reasons=earlier)
+    parts = parts_beside_reasons(line, table)
     for kind, grounds in (("bonus", {"bonus"}), ("minus", {"minus", "deduction"})):
-        rest = counted = Decimal(getattr(line, kind))
         for each in line.reasons:
             if each["kind"] not in grounds or not Decimal(each["points"]):
-                continue
-            if ranked.outdated and each["position"] >= ranked.position:
                 continue
             reason, item = each["reason"], items.get(each["position"])
             if reason in _NO_REASON:
@@ -415,14 +423,12 @@ def _adjustment_entries(
                     f"ly-do-{line.unit}-{each['kind']}", f"Lý do: {what}", ""
                 )
             texts = dict.fromkeys(filter(None, (item, reason)))
-            rest -= Decimal(each["points"])
             is_deduction = each["kind"] == "deduction"
             giver = f" ({formatter.label('ground', 'deduction')})" if is_deduction else ""
             yield kind, ": ".join(texts) + giver, Decimal(each["points"])
-        if rest < 0 and kind == "bonus" and table and counted == table.bonus_cap:
-            yield kind, f"Phần vượt mức tối đa {formatter.points(str(counted))} điểm", rest
-        elif rest:
-            yield kind, "Chênh lệch do giải quyết kiến nghị hoặc đính chính", rest
+        for part in parts:
+            if part.column == kind:
+                yield kind, formatter.name_total_part(part, table), part.points
 
 
 def consolidated_ranking(data: DocumentData) -> OfficialDocument | None:

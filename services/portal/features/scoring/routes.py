@@ -24,7 +24,6 @@ from services.reporting.projections.scoring.ranking import (
     find_ranking,
     ranking_versions,
     rulebook_of_ranking,
-    self_scores,
 )
 from services.reporting.projections.scoring.score_queries import (
     Scores,
@@ -32,6 +31,7 @@ from services.reporting.projections.scoring.score_queries import (
     read_unit_scores,
     score_positions,
 )
+from services.reporting.projections.scoring.total_parts import parts_beside_reasons
 from services.reporting.snapshot import ReadSnapshot
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
@@ -76,11 +76,11 @@ def _pages(site: Site, language: str) -> APIRouter:
             rules = rulebook_of_ranking(read, found_ranking) if found_ranking else None
             previous = find_ranking(read, next_year(cycle, parse_subject(cycle).year - 1))
             lines = found_ranking.rows if found_ranking else []
-            own = self_scores(read, found_ranking) if found_ranking else {}
+            own = {line.unit: line.self_score for line in lines if line.has_self_score}
             return {
                 "ranking": found_ranking,
                 "old_ranks": {line.unit: line.rank for line in previous.rows} if previous else {},
-                "self_scores": own,
+                "parts_beside_reasons": parts_beside_reasons,
                 "chart": ranking_chart(lines, own),
                 "exemptions": exemptions_of_ranking(read, found_ranking),
                 "exemption_sentence": exemption_sentence,

@@ -25,18 +25,25 @@ from services.portal.features.scoring.score_column import (
 )
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.self_scores import SelfScore, self_score
+from services.reporting.projections.scoring.total_parts import (
+    Line,
+    TotalPart,
+    unlisted_parts,
+)
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import parents
-from thidua.deciding._points import is_measured, points_of
+from thidua.deciding._points import is_measured, points_of, sum_for_unit
 from thidua.deciding.offers import hypothetical_event
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping
 
     from services.portal.core.workspace.editor import YearEditor
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
+
+    _PartsByUnit = Mapping[str, tuple[list[TotalPart], list[TotalPart]]]
 
 EVERY_COLUMN: Final = "tat-ca"
 """The choice of unit that shows the self-score columns even while they are empty."""
@@ -49,6 +56,7 @@ class _Points(NamedTuple):
     own: dict[str, Decimal]
     agreed: dict[str, Decimal]
     line: u.StandingV2 | None
+    deducted: Decimal
 
 
 def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Points]:
@@ -68,6 +76,7 @@ def _points_by_unit(year: YearEditor, columns: list[ScoreColumn]) -> list[_Point
             _own_points(column),
             points_of(scores.get(column.unit, {})),
             lines.get(column.unit),
+            units.deducted_points(year.ledger.units, year.cycle, column.unit),
         )
         for column in columns
     ]
@@ -141,6 +150,15 @@ def score_grid(
                 hint=hint,
             )
         )
+    parts = {one.column.unit: _unlisted_parts(table, adjustments, one) for one in shown}
+
+    def part_rows(column: str) -> list[Row]:
+        return [
+            row(name, None, partial(_part_cells, parts, column, reason))
+            for reason, name in _part_names(year, table, parts, column).items()
+        ]
+
+    rows += part_rows("base")
     has_heading = len(adjustments) > len({BONUS, MINUS}) or any(row.style for row in rows)
     if has_heading:
         pair = partial(_bonus_cells, table, adjustments)
@@ -148,6 +166,8 @@ def score_grid(
         rows.append(row(heading, table.bonus_cap, pair, style="section"))
     penalties = [item for item in adjustments if item.kind == "minus"]
     for item in adjustments:
+        if penalties and item is penalties[0]:
+            rows += part_rows("bonus")
         if len(penalties) > 1 and item is penalties[0]:
             rows.append(row(t("Phần điểm trừ", "Minus"), None, _minus_cells, style="section"))
         most = table.bonus_cap if item.name == BONUS and not has_heading else item.maximum
@@ -159,6 +179,9 @@ def score_grid(
         rows.append(
             row(item.label, most, partial(_adjustment_cells, item.name), item.name, hint=hint)
         )
+    if not penalties:
+        rows += part_rows("bonus")
+    rows += [*part_rows("minus"), *part_rows("total")]
     earlier = find_ranking(year.request.read, year.frame.before)
     last_year = {line.unit: f" ({line.rank})" for line in earlier.rows} if earlier else {}
     is_final = (
@@ -375,6 +398,62 @@ def _bonus_cells(
 
 def _minus_cells(one: _Points) -> tuple[Cell, Cell]:
     return Cell(), number_cell((one.line and one.line.minus) or None)
+
+
+def _unlisted_parts(
+    table: ScoringTableV5, adjustments: list[AdjustmentRow], one: _Points
+) -> tuple[list[TotalPart], list[TotalPart]]:
+    """Return what a unit's own total and its agreed total have besides the cells above them."""
+
+    def listed(points: dict[str, Decimal], cells: Mapping[str, Cell]) -> Line:
+        sums = dict.fromkeys(("bonus", "minus"), Decimal(0))
+        for item in adjustments:
+            if item.name in cells:
+                sums[item.kind] += cells[item.name].value or 0
+        return Line(sum_for_unit(table, one.column.unit, points), sums["bonus"], sums["minus"])
+
+    own: list[TotalPart] = []
+    score = _self_score(table, adjustments, one)
+    if score.total is not None:
+        counted = Line(score.total - score.bonus, score.bonus, Decimal(0))
+        claimed = listed(one.own, one.column.own)._replace(minus=Decimal(0))
+        own = unlisted_parts(counted, claimed, table.bonus_cap)
+    if one.line is None:
+        return own, []
+    agreed = unlisted_parts(
+        Line(one.line.base, one.line.bonus, one.line.minus),
+        listed(one.agreed, one.column.agreed),
+        table.bonus_cap,
+        deducted=one.deducted,
+    )
+    return own, agreed
+
+
+def _part_names(
+    year: YearEditor, table: ScoringTableV5, parts: _PartsByUnit, column: str
+) -> dict[str, str]:
+    """Return the headings of the rows for those parts of a column that any unit has."""
+    names: dict[str, str] = {}
+    for part in (part for pair in parts.values() for side in pair for part in side):
+        if part.column == column:
+            name = year.formatter.name_total_part(part, table)
+            if part.reason in {"cap", "change"}:
+                name = f"{year.formatter.label('ground', column).capitalize()}: {name.lower()}"
+            names[part.reason] = name
+    return names
+
+
+def _part_cells(
+    parts: _PartsByUnit,
+    column: str,
+    reason: str,
+    one: _Points,
+) -> tuple[Cell, Cell]:
+    own, agreed = (
+        number_cell(next((part.points for part in side if part[:2] == (column, reason)), None))
+        for side in parts[one.column.unit]
+    )
+    return own, agreed
 
 
 def _adjustment_cells(name: str, one: _Points) -> tuple[Cell, Cell]:

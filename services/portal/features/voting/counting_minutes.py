@@ -27,13 +27,13 @@ from services.reporting.projections.secret_ballots.secret_queries import (
     find_secret_election,
     list_key_generation_messages,
     list_vote_trackers,
-    registered_units,
 )
 from services.reporting.projections.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
 )
+from services.reporting.projections.voting.slips import SlipCount, count_registered, count_slips
 from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:
@@ -109,7 +109,7 @@ class CountingMinutes:
     ``names`` maps unit codes to their names on the day of the count. ``by_hand`` lists the units whose show
     of hands the secretary recorded, and ``voters`` all whose open vote at the conference counted. ``conference``
     has the presiding unit and the attendance of this ballot, and ``attendance_changes`` says who arrived or
-    left during it.
+    left during it. ``slips`` tells the slips from written opinions, which the ballot's own figures include.
     """
 
     cycle: str
@@ -125,6 +125,7 @@ class CountingMinutes:
     by_hand: list[str]
     voters: list[str]
     attendance_changes: list[AttendanceChange]
+    slips: SlipCount | None
 
 
 def build_counting_minutes(
@@ -161,6 +162,7 @@ def build_counting_minutes(
         by_hand=sorted(full.hands),
         voters=[x["unit"] for x in full.votes if x["counted"] and x["kind"] != "written"],
         attendance_changes=changes_during_ballot(read, cycle, ballot),
+        slips=count_slips(read, cycle, summary),
     )
 
 
@@ -176,27 +178,8 @@ def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
     return ballot.decided or ballot.closed or ballot.opened
 
 
-def slips_issued(read: ReadSnapshot, cycle: str, ballot: Ballot) -> int | None:
-    """Return the number of slips issued. An electronic ballot's event counts the whole roll, but only registered units had one."""
-    if ballot.mode != "secret":
-        return _without_written_opinions(ballot, ballot.issued)
-    return len(registered_units(read, cycle, ballot.ballot).intersection(ballot.roll))
-
-
-def slips_returned(ballot: Ballot) -> int | None:
-    """Return the number of slips in the box, or of answers in a roll call."""
-    return _without_written_opinions(ballot, ballot.returned)
-
-
-def _without_written_opinions(ballot: Ballot, total: int | None) -> int | None:
-    # A paper ballot's tally counts each written opinion as a slip that was issued and returned.
-    if total is None or ballot.mode != "paper":
-        return total
-    return total - (ballot.written or 0)
-
-
-def describe_slips_issued(data: DocumentData, ballot: Ballot) -> str:
-    line = f"Số phiếu phát ra: {slips_issued(data.read, data.cycle, ballot)}"
+def describe_slips_issued(ballot: Ballot, slips: SlipCount) -> str:
+    line = f"Số phiếu phát ra: {slips.issued}"
     if ballot.mode == "secret":
         return f"{line} (số đơn vị đã đăng ký bỏ phiếu)"
     return line
@@ -260,7 +243,7 @@ def _build_secret_box(
         bel_bytes=box.bytes if box else None,
         trackers=sorted(vote.tracker for vote in votes if vote.counts),
         replaced=sum(not vote.counts for vote in votes),
-        registered=slips_issued(read, cycle, ballot),
+        registered=count_registered(read, cycle, ballot),
         checked=count_voter_confirmed_votes(read, cycle, ballot.ballot),
     )
 

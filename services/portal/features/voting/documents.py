@@ -34,7 +34,6 @@ from services.portal.features.voting.counting_minutes import (
     build_counting_minutes,
     describe_slips_issued,
     remark_on_blank_votes,
-    slips_returned,
 )
 from services.reporting.projections.secret_ballots.secret_queries import registered_units
 from services.reporting.projections.secret_ballots.share_keepers import share_keepers
@@ -54,6 +53,7 @@ if TYPE_CHECKING:
         WrittenOpinion,
     )
     from services.reporting.projections.conference.conferences import Conference
+    from services.reporting.projections.voting.slips import SlipCount
 
 _TEXT_WIDTH_MM: Final = 160
 """The text width between the margins, in millimetres."""
@@ -340,11 +340,11 @@ class _MinutesBodyBuilder:
     def _add_results(self) -> None:
         ballot = self.ballot
         self._add_blocks(Heading(f"III. Kết quả {_voting_procedure_name(self.minutes).lower()}"))
-        if ballot.valid is None:
+        if self.minutes.slips is None:
             self._add_blocks(Paragraph("Không có kết quả."))
         else:
             self._add_blocks(
-                BulletList(self._ballot_figure_lines(ballot.valid)),
+                BulletList(self._ballot_figure_lines(self.minutes.slips)),
                 self._nominee_table(self.minutes.lines),
             )
             if ballot.base:
@@ -373,13 +373,13 @@ class _MinutesBodyBuilder:
             return f"{name} (không tính, vì đơn vị đã biểu quyết tại hội nghị)"
         return f"{name} (không tính, theo quy chế)"
 
-    def _ballot_figure_lines(self, valid: int) -> tuple[str, ...]:
+    def _ballot_figure_lines(self, count: SlipCount) -> tuple[str, ...]:
         ballot, slips = self.ballot, self.ballot.slips
         if ballot.mode == "roll-call":
             written = f", trong đó bằng văn bản: {ballot.written}" if ballot.written else ""
             return (
-                f"Số đơn vị được biểu quyết: {ballot.issued}{self._remark_on_departed_units()}",
-                f"Số đơn vị đã biểu quyết: {ballot.returned}{written}{remark_on_blank_votes(self.data, ballot)}",
+                f"Số đơn vị được biểu quyết: {count.issued}{self._remark_on_departed_units()}",
+                f"Số đơn vị đã biểu quyết: {count.returned}{written}{remark_on_blank_votes(self.data, ballot)}",
             )
         lines = []
         if slips:
@@ -392,14 +392,14 @@ class _MinutesBodyBuilder:
         if self.minutes.secret is not None:
             whys.append("phiếu sai mẫu bị từ chối ngay khi bỏ")
         why = f" ({'; '.join(whys)})" if whys else ""
-        lines.append(describe_slips_issued(self.data, ballot))
-        lines.append(f"Số phiếu thu về: {slips_returned(ballot)}")
-        if ballot.written:
-            lines.append(f"Số ý kiến bằng văn bản được tính thêm: {ballot.written}")
+        lines.append(describe_slips_issued(ballot, count))
+        lines.append(f"Số phiếu thu về: {count.returned}")
+        if count.added:
+            lines.append(f"Số ý kiến bằng văn bản được tính thêm: {count.added}")
         return (
             *lines,
-            f"Số phiếu hợp lệ: {valid}{written}",
-            f"Số phiếu không hợp lệ: {sum(ballot.invalid.values())}{why}",
+            f"Số phiếu hợp lệ: {count.valid}{written}",
+            f"Số phiếu không hợp lệ: {count.invalid}{why}",
         )
 
     def _remark_on_departed_units(self) -> str:

@@ -18,8 +18,6 @@ from services.portal.features.voting.counting_minutes import (
     CountingMinutes,
     build_counting_minutes,
     is_list_ballot,
-    slips_issued,
-    slips_returned,
 )
 from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.outdated_marks import OutdatedResult
@@ -42,6 +40,7 @@ from services.reporting.projections.voting.ballot_queries import (
     list_ballots,
     list_nominations,
 )
+from services.reporting.projections.voting.slips import count_slips
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
@@ -92,8 +91,11 @@ def _pages(site: Site, language: str) -> APIRouter:
     @routes.get(f"{CYCLE_PAGE}/bo-phieu")
     def ballots_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
+            ballots = list_ballots(read, cycle)
             return {
-                "ballots": list_ballots(read, cycle),
+                "now": site.now(read),
+                "ballots": ballots,
+                "slips": {one.ballot: count_slips(read, cycle, one) for one in ballots},
                 "conferences": list_conferences(read, cycle),
                 "led": acting_officers(read, cycle),
                 "to_elect_again": offices_to_elect_again(read, cycle),
@@ -130,11 +132,11 @@ def _pages(site: Site, language: str) -> APIRouter:
             )
             changes = changes_during_ballot(read, cycle, ballot)
             context = {
+                "now": site.now(read),
                 "full": full,
                 "drawn": drawn,
                 "attendance_changes": changes,
-                "issued": slips_issued(read, cycle, item),
-                "returned": slips_returned(item),
+                "slips": count_slips(read, cycle, item),
                 "is_list": is_list_ballot(read, full, cycle),
             }
             return {**context, "typed": ma, "search": search, "shortest": MIN_PREFIX_LENGTH}

@@ -41,6 +41,7 @@ from services.reporting.projections.scoring.score_queries import (
     list_evidence_files,
     read_unit_scores,
 )
+from services.reporting.projections.scoring.total_parts import parts_beside_reasons
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.cycles import Cycle, all_cycles, find_cycle
@@ -128,6 +129,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "missing": missing_documents_by_unit(read, cycle, sent).get(code),
                 "line": next((line for line in lines if line.unit == code), None),
                 "ranking": ranked,
+                "parts_beside_reasons": parts_beside_reasons,
                 "has_left": code in read_leaving_days(read, cycle, snapshot_day(read), {code}),
                 "classed": classes.class_for_unit(code) if classes else None,
                 "scores": read_unit_scores(read, cycle, code),

@@ -27,6 +27,7 @@ from services.reporting.projections.log.corrections import Replacement, replacem
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.parked import parked
 from services.reporting.projections.log.refused import refusals
+from services.reporting.projections.log.sentence_variants import find_variants
 from services.reporting.projections.log.timeline_sentences import (
     describe_recorded_entry,
     describe_refused_entry,
@@ -48,7 +49,6 @@ from services.reporting.projections.voting.ballot_queries import ballot_names
 from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import format_instant, local_day, parse_instant
 from thidua.contracts import CONTRACTS
-from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
 from thidua.contracts.units import AwardImportedV2
 from thidua.words.events import EVENTS
@@ -303,15 +303,14 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
     )
     records = paper_records_at_positions(read, [row["position"] for row in rows])
     read.preload(keys, "kid", {row["kid"] for row in rows})
-    agreed = _proposals_by_consent(read, rows)
+    variants = find_variants(read, rows)
     entries = (
         _describe_row(
             read,
             {
                 **row,
                 "record": records.get(row["position"]),
-                "is_by_consent": row["position"] in agreed,
-                "is_outcome_of_revote": _is_outcome_of_revote(read, row),
+                "variant": variants.get(row["position"]),
                 "year_kinds": _year_kinds(read, row),
                 "suspect_from": _suspect_from(read, row),
             },
@@ -325,31 +324,6 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
         replace(entry, replaced=replaced.get(entry.position), replaces=replaces.get(entry.position))
         for entry in entries
     ]
-
-
-def _proposals_by_consent(read: ReadSnapshot, rows: list[Row]) -> set[int]:
-    """Return the positions of the proposals that had no vote. In the log, they directly follow the consent."""
-    cycles = {row["subject"] for row in rows if row["type"] == b.ProposalRecorded.TYPE}
-    if not cycles:
-        return set()
-    types = {b.TitleAgreed.TYPE, b.ProposalRecorded.TYPE}
-    found = read.values(
-        timeline, "position", "type", subject=cycles, type=types, outcome="recorded"
-    )
-    consents = {position for position, kind in found if kind == b.TitleAgreed.TYPE}
-    agreed = set(consents)
-    for position, _ in sorted(found):
-        if position - 1 in agreed:
-            agreed.add(position)
-    return agreed - consents
-
-
-def _is_outcome_of_revote(read: ReadSnapshot, row: Row) -> bool:
-    """Return whether an entry is the outcome of a re-vote after a tie. Its event has a threshold that does not apply."""
-    if row["type"] != b.OutcomeDecided.TYPE or row["outcome"] != "recorded":
-        return False
-    held = read.rows(ballots, cycle=row["subject"])
-    return any(one["tie_round"] for one in held if one["ballot"] == row["facts"]["ballot"])
 
 
 def _year_kinds(read: ReadSnapshot, row: Row) -> dict[str, set[YearKind]]:

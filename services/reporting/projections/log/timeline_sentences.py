@@ -6,7 +6,8 @@ import re
 from contextlib import suppress
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final
+from types import MappingProxyType
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import wire_names
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
 
     from services.reporting.projections.registry.unit_queries import UnitNameLookup
     from services.reporting.rows import Row
+    from thidua._language import Bilingual
     from thidua.words.terms import Terms
 
 _LABEL_GROUPS: Final = {
@@ -53,18 +55,19 @@ _REOPENINGS: Final = {
     BallotOpened.word(): ("{who} hủy cuộc bỏ phiếu: {reason}", "{who} annulled a ballot: {reason}"),
 }
 """The Vietnamese and English sentences for withdrawing an event that leads to a final result."""
-_PROPOSAL_BY_CONSENT: Final = (
-    "Cụm đề nghị tặng {unit} “{title}” (thống nhất, không bỏ phiếu)",
-    "The cluster proposes {unit} for “{title}” (agreed without a vote)",
-)
-_OUTCOME_OF_REVOTE: Final = (
-    "Kết quả {ballot}: bỏ phiếu lại, không áp dụng tỷ lệ, đạt: {passed}",
-    "The ballot {ballot}: a re-vote without a threshold, passed: {passed}",
-)
 _RENAMINGS: Final = wire_names(UnitRenamedV2)
 _TYPE_BY_SHORT_NAME: Final = {tuple(kind.split(".")[1:3]): kind for kind in EVENTS}
 _DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
+
+
+class Variant(NamedTuple):
+    """The templates that replace an entry's usual ones, with further or other ``figures`` and ``names`` for them."""
+
+    vi: str
+    en: str
+    figures: Mapping[str, int] = MappingProxyType({})
+    names: Mapping[str, Bilingual] = MappingProxyType({})
 
 
 def describe_recorded_entry(
@@ -86,7 +89,8 @@ def describe_recorded_entry(
     if templates is None:
         return str(row["type"])
     day = local_day(parse_instant(row["rx"]))
-    facts = dict(row["facts"] or {})
+    variant: Variant = row.get("variant") or Variant(templates.vi, templates.en)
+    facts = {**(row["facts"] or {}), **variant.figures}
     if row["type"] in _RENAMINGS:
         # The sentence has the new name already, so its subject keeps the old one.
         day = date.fromordinal(max(1, date.fromisoformat(facts["valid_from"]).toordinal() - 1))
@@ -99,6 +103,7 @@ def describe_recorded_entry(
     for name, kinds in row.get("year_kinds", {}).items():
         formatted[name] = joint_name(kinds, facts[name], english=language == "en")
     formatted |= _name_ballot(row, titles, ballots)
+    formatted |= {name: getattr(words, language) for name, words in variant.names.items()}
     if formatted.get("target") in pass_fail:
         figure = str(facts.get("value")).removesuffix(".0")
         if verdict := WORDS["pass-fail"].get(figure):
@@ -109,11 +114,7 @@ def describe_recorded_entry(
     if kind := _TYPE_BY_SHORT_NAME.get((row["type"].split(".")[1], withdrawn)):
         name = event_name(kind, language)
         formatted["event"] = name if language == "en" else terms.say(name)
-    vi, en = _REOPENINGS.get(withdrawn, (templates.vi, templates.en))
-    if row.get("is_by_consent"):
-        vi, en = _PROPOSAL_BY_CONSENT
-    if row.get("is_outcome_of_revote"):
-        vi, en = _OUTCOME_OF_REVOTE
+    vi, en = _REOPENINGS.get(withdrawn, (variant.vi, variant.en))
     template = en if language == "en" else terms.say(vi)
     signer, record = publisher_display_name(row["source"], names, language, day), row.get("record")
     if record is None:

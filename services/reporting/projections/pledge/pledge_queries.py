@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.reporting.projections.log.entries import last_arrival_time, snapshot_day
 from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.projections.pledge.counted_results import CountedResult, count_result
 from services.reporting.projections.pledge.in_force import current_draft
 from services.reporting.projections.pledge.pledge_terms import Term, find_pledge_year_range
 from services.reporting.projections.pledge.pledges import (
@@ -91,6 +92,15 @@ class PledgeTarget:
         """Whether the results are verdicts instead of figures."""
         return is_pass_fail(self)
 
+    def count(self, value: Decimal, earlier: Decimal | int, limit: str) -> CountedResult:
+        """Return what a year's *value* counts for, with the *earlier* years' sum, against one of the target's values."""
+        return count_result(value, earlier, limit, self.sense, has_years_ahead=self.ahead)
+
+    def recount(self, result: TargetResult) -> CountedResult:
+        """Return what one of ``results`` counts for."""
+        value = Decimal(result.value)
+        return self.count(value, Decimal(result.counted) - value, self.value)
+
 
 @dataclass(frozen=True, slots=True)
 class Pledge:
@@ -119,6 +129,13 @@ class Pledge:
     position: int | None
     term: Term | None = None
     days_late: int = 0
+
+    @property
+    def until(self) -> int | None:
+        """The last year of a multi-year pledge."""
+        if self.term is None:
+            return None
+        return self.term.until
 
     @property
     def signed_units(self) -> list[str]:
@@ -235,19 +252,22 @@ def _read_targets(
         value = changes[-1]["value"] if changes else target["value"]
         target_results = []
         earlier = carried_over(read, cycle, code)
+        ahead = term is not None and year < term.until and years != "each"
         for one in reported:
             if one.code != code:
                 continue
-            counted = format_points(one.value + earlier.get(one.unit, 0))
+            result = count_result(
+                one.value, earlier.get(one.unit, 0), value, target["sense"], has_years_ahead=ahead
+            )
             target_results.append(
                 TargetResult(
                     one.unit,
                     format_points(one.value),
-                    meets_target(counted, value, target["sense"]),
+                    result.verdict == "met",
                     one.as_of.isoformat(),
                     one.note,
                     one.position,
-                    counted,
+                    format_points(result.counted),
                 )
             )
         targets.append(
@@ -262,13 +282,16 @@ def _read_targets(
                 revisions=changes,
                 results=target_results,
                 years=years,
-                ahead=term is not None and year < term.until and years != "each",
+                ahead=ahead,
             )
         )
     return targets
 
 
-def meets_target(value: str, target_value: str, sense: str) -> bool:
-    """Return whether a figure reaches a target that is a minimum (``at-least``) or a maximum."""
-    reached, limit = Decimal(value), Decimal(target_value)
-    return reached >= limit if sense == "at-least" else reached <= limit
+def last_pledge_year(read: ReadSnapshot, cycle: str) -> int | None:
+    """Return the last year of a cycle's pledge, or ``None`` unless it lasts for several."""
+    draft = current_draft(read, cycle)
+    term = draft and find_pledge_year_range(read, cycle, draft["version"])
+    if not term:
+        return None
+    return term.until

@@ -63,10 +63,11 @@ def doubtful_replacements(read: ReadSnapshot, cycle: str) -> list[DoubtfulReplac
     found = []
     for positions in repeated_items(read, cycle, _KINDS):
         *earlier, current = read.preload(timeline, "position", positions)
+        versions = set(positions)
         reports = [
-            row for row in read.rows(sent_reports, cycle=cycle) if row["position"] in positions
+            row for row in read.rows(sent_reports, cycle=cycle) if row["position"] in versions
         ]
-        losses = {row["position"]: _lost_points(read, row) for row in reports[:-1]}
+        losses = _lost_points(read, reports[:-1])
         newer = _newer_version(read, current, earlier)
         replaced = newer or max((at for at, lost in losses.items() if lost), default=None)
         if replaced is None:
@@ -113,18 +114,22 @@ def _newer_version(read: ReadSnapshot, current: Row, earlier: Sequence[Row]) -> 
     return None
 
 
-def _lost_points(read: ReadSnapshot, replaced: Row) -> list[LostPoints]:
-    rulebook = find_rulebook(read, replaced["cycle"])
-    if rulebook is None:
-        return []
-    now = read_reporting(read, replaced["cycle"], replaced["unit"])
-    day = local_day(parse_instant(replaced["rx"]))
-    before = now._replace(days={**now.days, replaced["kind"]: day})
-    compared = (
-        LostPoints(
-            f"{line.code} {line.name_vi}", before.points(line.ladder), now.points(line.ladder)
+def _lost_points(read: ReadSnapshot, replaced: list[Row]) -> dict[int, list[LostPoints]]:
+    """Return what a unit has lost since each of the *replaced* versions of one of its reports, by position."""
+    rulebook = replaced and find_rulebook(read, replaced[0]["cycle"])
+    if not rulebook:
+        return {}
+    unit = replaced[0]["unit"]
+    now = read_reporting(read, replaced[0]["cycle"], unit)
+    criteria = rulebook.rules.scoring.criteria_for_unit(unit).values()
+    ladders = {f"{line.code} {line.name_vi}": line.ladder for line in criteria if line.ladder}
+    losses = {}
+    for row in replaced:
+        day = local_day(parse_instant(row["rx"]))
+        before = now._replace(days={**now.days, row["kind"]: day})
+        compared = (
+            LostPoints(name, before.points(ladder), now.points(ladder))
+            for name, ladder in ladders.items()
         )
-        for line in rulebook.rules.scoring.criteria_for_unit(replaced["unit"]).values()
-        if line.ladder is not None
-    )
-    return [points for points in compared if points.has < points.had]
+        losses[row["position"]] = [points for points in compared if points.has < points.had]
+    return losses

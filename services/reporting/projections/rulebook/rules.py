@@ -228,6 +228,11 @@ def _parse_regulation(body: str) -> u.RegulationIssuedV4:
     return u.RegulationIssuedV4.model_validate_json(body)
 
 
+@lru_cache(maxsize=32)
+def _parse_rules(body: str) -> u.RulebookAdoptedV5:
+    return u.RulebookAdoptedV5.model_validate_json(body)
+
+
 def find_general_regulation(
     read: ReadSnapshot, authority: str, year: int
 ) -> u.RegulationIssuedV4 | None:
@@ -288,7 +293,7 @@ def find_rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) ->
 
 def parse_rulebook(row: Row) -> Rulebook:
     """Return the rulebook that a row stores."""
-    rules = u.RulebookAdoptedV5.model_validate_json(row["body"])
+    rules = _parse_rules(row["body"])
     return Rulebook(row["version"], rules, row["rx"], row["hash"], row["position"])
 
 
@@ -313,17 +318,6 @@ def make_up_workdays(read: ReadSnapshot, authority: str) -> frozenset[date]:
         for row in read.rows(worked_days, authority=authority)
         for day in row["worked"]
     )
-
-
-def awarding_bodies_by_title(read: ReadSnapshot, cycle: str) -> dict[str, str]:
-    """
-    Return the organisation that awards each title, by title code.
-
-    Titles that the cluster's own authority awards are omitted.
-    """
-    rules = cycle_regulation(read, cycle)
-    titles = rules.titles if rules else ()
-    return {title.code: title.authority_vi for title in titles if title.authority_vi}
 
 
 def title_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> dict[str, str]:

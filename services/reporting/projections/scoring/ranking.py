@@ -235,7 +235,11 @@ def _on_ranking_approved(
 
 @dataclass(frozen=True, slots=True)
 class RankedUnit:
-    """One unit's row in the ranking. *reasons* lists the changes to its points (kind, points, reason, position)."""
+    """
+    One unit's row in the ranking. *reasons* lists the changes to its points (kind, points, reason, position).
+
+    *has_self_score* is false if the unit had sent no score sheet; *self_score* is then zero.
+    """
 
     unit: str
     rank: int
@@ -247,6 +251,7 @@ class RankedUnit:
     tie: str | None
     groups: dict[str, str]
     reasons: list[dict[str, Any]]
+    has_self_score: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -297,6 +302,8 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         reasons = original_reasons(read, cycle, head["version"], head["changed_at"])
     else:
         reasons = current_reasons(read, cycle, head["version"])
+    sent = read.values(sheets, "unit", "position", cycle=cycle)
+    scored = {unit for unit, position in sent if position < head["position"]}
     columns = ("unit", "rank", "self_score", "base", "bonus", "minus", "total", "tie", "groups")
     return Ranking(
         cycle=cycle,
@@ -310,7 +317,12 @@ def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> 
         left_out=head["left_out"],
         left_out_reasons=head["left_out_reasons"] or {},
         rows=[
-            RankedUnit(**{c: line[c] for c in columns}, reasons=reasons.get(line["unit"], []))
+            RankedUnit(
+                **{c: line[c] for c in columns},
+                reasons=reasons.get(line["unit"], []),
+                # A sheet that was replaced since has a later position.
+                has_self_score=line["unit"] in scored or bool(Decimal(line["self_score"])),
+            )
             for line in sorted(lines, key=lambda line: (line["rank"], line["unit"]))
         ],
         hash=head["hash"],
@@ -340,17 +352,6 @@ def _time_of_act(
         return recorded
     is_same_day = local_day(parse_instant(held.starts)) == local_day(parse_instant(recorded))
     return recorded if is_same_day else held.starts
-
-
-def self_scores(read: ReadSnapshot, ranking: Ranking) -> dict[str, str]:
-    """Return the self-score of each unit that scored itself. The ranking itself has a zero for the others."""
-    rows = read.rows(sheets, cycle=ranking.cycle)
-    scored = {row["unit"] for row in rows if row["position"] < ranking.position}
-    return {
-        line.unit: line.self_score
-        for line in ranking.rows
-        if line.unit in scored or Decimal(line.self_score)
-    }
 
 
 def rulebook_of_ranking(read: ReadSnapshot, ranking: Ranking) -> Rulebook | None:

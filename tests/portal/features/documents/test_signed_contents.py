@@ -10,10 +10,10 @@ import pytest
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.documents.provenance import Provenance
-from services.portal.core.documents.signers import signer_title_for_organisation
 from services.portal.core.documents.word import to_word
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.reporting.as_of import read_models_as_of
+from services.reporting.projections.registry.body_names import signer_title_for_organisation
 from services.reporting.snapshot import read_snapshot
 from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.portal.support.word_files import read_word

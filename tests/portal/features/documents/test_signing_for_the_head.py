@@ -3,7 +3,7 @@
 import pytest
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.core.documents.blocks import DOTS, Signatures
+from services.portal.core.documents.blocks import Signatures
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.signers import head_title_behind, roles_for_delegate
 from services.portal.features.documents.catalogue import (
@@ -11,6 +11,7 @@ from services.portal.features.documents.catalogue import (
     available_documents,
     build_document,
 )
+from services.reporting.projections.registry.body_names import DOTS
 from services.reporting.snapshot import read_snapshot
 from tests.portal.support.sites import followed
 from tests.reporting.entries import CYCLE
