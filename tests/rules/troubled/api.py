@@ -56,7 +56,9 @@ def pledge_api(outlets, record):
     [target] = outlets.api("$api/pledge")["targets"]
     yield Fact.PLEDGE, "target", Decimal(target["value"]), record.target
     results = {one["unit"]: (Decimal(one["value"]), one["met"]) for one in target["results"]}
-    expected = {unit: (value, value >= record.target) for unit, value in record.results.items()}
+    expected = {
+        unit: (value, record.has_met_target(unit)) for unit, value in record.results.items()
+    }
     yield Fact.PLEDGE, "results", results, expected
 
 

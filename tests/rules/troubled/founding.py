@@ -50,7 +50,15 @@ def sign_earlier_pledge(year):
     _issue_regulation(year, YEAR - 1, {})
     year.enter("SYT", "cycle-opened", {"cycle": cycle})
     _appoint_chair(year, cycle)
-    _sign_pledge(year, cycle, until=YEAR + 1)
+    if not year.meets("summed target"):
+        _sign_pledge(year, cycle, until=YEAR + 1)
+        return
+    record = year.record
+    _sign_pledge(year, cycle, "sum", until=YEAR + 1)
+    record.carried_over = 9
+    result = {"target": "de-tai", "value": record.carried_over, "as_of": record.today}
+    for unit in record.members():
+        year.enter(unit, "target-result-reported", {"cycle": cycle}, **result)
 
 
 def open_year(year):
@@ -110,6 +118,9 @@ def _issue_regulation(year, number, deadlines):
         {"code": code, "name_vi": name, "name_en": code, "multiple": MULTIPLES[code]}
         for code, name in TITLES.items()
     )
+    if year.meets("another body's award"):
+        year.record.factors["bang-khen"] = 2
+        certificate |= {"factor": 2, "authority_vi": "Chủ tịch Ủy ban nhân dân tỉnh Hải Vân"}
     steps = ("return", "complete", "appraise", "decide", "notify")
     year.enter(
         "SYT",
@@ -155,7 +166,7 @@ def _adopt_rulebook(year):
     )
 
 
-def _sign_pledge(year, cycle, **term):
+def _sign_pledge(year, cycle, years="each", **term):
     record = year.record
     target = {"target": "de-tai", "name_vi": "Đề tài", "measure": "bài", "sense": "at-least"}
     year.enter(
@@ -165,7 +176,7 @@ def _sign_pledge(year, cycle, **term):
         version=1,
         theme="Học đi đôi với hành",
         text="Dạy đủ giờ.",
-        targets=[target | {"value": record.target}],
+        targets=[target | {"value": record.target, "years": years}],
         **term,
     )
     for unit in record.members():

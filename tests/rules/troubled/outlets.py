@@ -64,6 +64,14 @@ class Outlets(ExitStack):
     def page(self, address):
         return page_text(self.get(address).text)
 
+    def page_with_fields(self, address):
+        """Return a page's text, followed by what its fields hold."""
+        markup = self.get(address).text
+        fields = html.fromstring(markup).xpath(
+            "//main//input[@type='text']/@value | //main//input[@checked]/@name | //main//option[@selected]/@value"
+        )
+        return "\n".join([page_text(markup), *fields])
+
     def paper(self, name):
         return self.page(f"$year/van-ban/{name}")
 

@@ -87,7 +87,12 @@ def pledge_page(outlets, record):
     if record.results:
         results = by_unit(record, column(page, "Kết quả"), number_in)
         yield Fact.PLEDGE, "results", results, record.results
-        yield Fact.PLEDGE, "met", find(r"(\S+) đơn vị đạt chỉ tiêu", page), record.share_on_target
+        yield (
+            Fact.PLEDGE,
+            "met",
+            find(r"^.*?(\d+/\d+)", find(r"^(.*đơn vị đạt chỉ tiêu.*)", page)),
+            record.share_on_target,
+        )
 
 
 def awards_page(outlets, record):

@@ -150,7 +150,7 @@ def cluster_report(outlets, record):
     results = by_unit(record, column(paper, record.year_name.capitalize()), number_in)
     yield Fact.PLEDGE, "results", results, record.results
     [share] = column(paper, "Số đơn vị đạt", key="Chỉ tiêu").values()
-    yield Fact.PLEDGE, "met", share, record.share_on_target
+    yield Fact.PLEDGE, "met", share.split()[0], record.share_on_target
     signed, asked = map(int, find(r"(\d+/\d+) đơn vị ký", paper).split("/"))
     unsigned = set(record.participants(day)) - record.signed.keys()
     yield Fact.PLEDGE, "units that have not signed", asked - signed, len(unsigned)

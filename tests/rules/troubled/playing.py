@@ -6,7 +6,7 @@ from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
-from tests.rules.troubled import api, forms, founding, pages, papers, stages
+from tests.rules.troubled import api, forms, founding, pages, papers, stages, sums
 from tests.rules.troubled.changes import change_registry, draw_changes
 from tests.rules.troubled.offered.inspection import play_and_inspect
 from tests.rules.troubled.offered.walk import OfferedYear
@@ -27,7 +27,7 @@ class Played(NamedTuple):
 
 
 def play_staged(seed):
-    return _play(Year, seed, lambda year: _play_stages(year, seed))
+    return _play(Year, seed, lambda year: play_stages(year, seed))
 
 
 def play_offered(seed):
@@ -57,7 +57,7 @@ def _play(kind, seed, run):
     return Played(year.reached, year.comparisons)
 
 
-def _play_stages(year, seed):
+def play_stages(year, seed):
     changes = draw_changes(year)
     founding.found_cluster(year)
     founding.sign_earlier_pledge(year)
@@ -82,7 +82,7 @@ def _play_stages(year, seed):
     stages.notify(year)
     change_registry(year, changes, 380)
     _check_today(year, papers.CHECKS)
-    year.check(api.feed, papers.audit_report)
+    year.check(api.feed, papers.audit_report, *sums.CHECKS)
     # Each earlier position costs a replay, so a year looks back at only one.
     year.outlets.as_of, year.record = points[seed % len(points)]
     year.check(*_SITE_CHECKS, *papers.CHECKS)

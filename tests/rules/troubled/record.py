@@ -42,6 +42,9 @@ class Record:
     signed: dict = field(default_factory=dict)
     target: int = FIRST_TARGET
     results: dict = field(default_factory=dict)
+    carried_over: int = 0
+    factors: dict = field(default_factory=dict)
+    absent: list = field(default_factory=list)
     reported: dict = field(default_factory=dict)
     without_content: set = field(default_factory=set)
     ranked: list = field(default_factory=list)
@@ -122,14 +125,21 @@ class Record:
 
     @property
     def share_on_target(self):
-        met = sum(value >= self.target for value in self.results.values())
-        return f"{met}/{len(self.results)}"
+        return f"{sum(map(self.has_met_target, self.results))}/{len(self.results)}"
+
+    def has_met_target(self, unit):
+        """Only the members of the pledge's first year have a result to carry over."""
+        earlier = self.carried_over * (self.joined[unit] <= self.first_day)
+        return self.results[unit] + earlier >= self.target
+
+    def attending(self):
+        return [unit for unit in self.members() if unit not in self.absent]
 
     def awardable(self, title):
         return sorted(set(self.proposed[title]) - self.rejected)
 
     def reward(self, title, day):
-        return MULTIPLES[title] * _in_force(self.salaries, day)
+        return MULTIPLES[title] * self.factors.get(title, 1) * _in_force(self.salaries, day)
 
 
 def _in_force(values, day):

@@ -65,7 +65,7 @@ def send_count(year, counter):
 
 
 def _count(record, nominees, places):
-    voters = len(record.members())
+    voters = len(record.attending())
     marked = sorted(nominees, key=record.ranked.index)[:places]
     marks = {unit: {"yes": 0} for unit in nominees} | {unit: {"yes": voters} for unit in marked}
     slips = dict.fromkeys(("issued", "returned", "valid"), voters)

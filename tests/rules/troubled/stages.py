@@ -84,6 +84,9 @@ def score(year):
     year.enter(unit, "score-protested", criterion="1", claimed=100, **protest)
     year.check(mails.protest_mail)
     year.enter(year.leader, "protest-resolved", outcome="rejected", **protest)
+    if year.meets("deduction"):
+        deduction = {"deduction": "vi-pham", "points": 3, "reason": "Vi phạm", "basis": "KL 9"}
+        year.enter("SYT", "points-deducted", unit=order[-1], **deduction)
     year.enter(year.leader, "scoring-closed")
     record.ranked = order
     record.acts["ranking"] = record.today
@@ -112,8 +115,11 @@ def meet(year):
     year.go_to(285)
     year.enter(year.leader, "conference-opened", **_CONFERENCE)
     record.acts["conference"] = record.today
+    if year.meets("written opinion"):
+        record.absent = [unit for unit in record.members() if unit not in record.officers()][-1:]
     # The judge accepts only a list of exactly its own members.
-    year.enter(year.leader, "attendance-recorded", present=record.members(), **_CONFERENCE)
+    attendance = {"present": record.attending(), "absent": record.absent}
+    year.enter(year.leader, "attendance-recorded", **attendance, **_CONFERENCE)
     year.enter(year.leader, "scores-accepted", ranking=1, **_CONFERENCE)
     _vote_on_flags(year)
     year.check(mails.outcome_mail)
@@ -132,7 +138,7 @@ def meet(year):
 
 def _vote_on_flags(year):
     record = year.record
-    voters = record.members()
+    voters = record.attending()
     head, second, third = voters[:3]
     board = [
         {"member": "a", "unit": head, "head": True},
@@ -145,6 +151,10 @@ def _vote_on_flags(year):
     question = {"about": "co", "mode": "paper", "nominees": record.nominees}
     year.enter(year.leader, "ballot-opened", ballot="co", **question, **_CONFERENCE)
     year.enter(head, "slips-issued", ballot="co", prepared=len(voters), issued_to=voters, unused=0)
+    for unit in record.absent:
+        marks = dict.fromkeys(record.ranked[: record.places], "yes")
+        opinion = {"member": unit, "document": "$file opinion", "marks": marks}
+        year.enter(year.leader, "written-opinion-received", ballot="co", **opinion)
     year.check(papers.slip)
     year.enter(head, "box-sealed", ballot="co")
     year.enter(head, "box-opened", ballot="co")
@@ -156,7 +166,7 @@ def _vote_on_flags(year):
 
 
 def _vote_on_certificates(year, ballot, units):
-    voters = len(year.record.members())
+    voters = len(year.record.attending())
     year.enter(
         year.leader,
         "vote-recorded",

@@ -35,6 +35,15 @@ class OfferedFact(StrEnum):
     VOTES = "count of votes"
     AMOUNT = "amount"
     WORDS = "amount in words"
+    REQUEST = "a mailed request can be met"
+    MAILED = "a required offer is mailed"
+
+
+class Sum(StrEnum):
+    TOTAL = "a total is the sum of its parts"
+    REWARD = "a reward follows from the rules"
+    VERDICT = "a verdict follows from the result and the target"
+    SLIPS = "the slips are those of the listed voters"
 
 
 class UnreadableError(Exception):

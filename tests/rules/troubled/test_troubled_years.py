@@ -5,7 +5,7 @@ from functools import cache
 import pytest
 
 from tests.rules.troubled.playing import play_staged
-from tests.rules.troubled.statements import Fact
+from tests.rules.troubled.statements import Fact, Sum
 from tests.rules.troubled.year import TROUBLES
 from tests.support.seeds import seeds
 
@@ -24,6 +24,10 @@ def test_readers_agree_with_the_judges(seed):
 
 def test_the_fixed_years_have_every_trouble():
     assert {trouble for seed in range(YEARS) for trouble in played(seed).reached} == set(TROUBLES)
+
+
+def test_the_fixed_years_recompute_every_kind_of_figure():
+    assert {one.fact for seed in range(YEARS) for one in played(seed).comparisons} >= set(Sum)
 
 
 @pytest.mark.parametrize("when", ["on", "as of"])

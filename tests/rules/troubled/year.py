@@ -32,6 +32,10 @@ TROUBLES = (
     "annulment",
     "corrections",
     "records on behalf",
+    "summed target",
+    "deduction",
+    "written opinion",
+    "another body's award",
 )
 
 
@@ -55,9 +59,11 @@ class Comparison(NamedTuple):
 class Year:
     """The year of one seed. ``reached`` has the troubles, event types and kinds of paper that have been played."""
 
-    def __init__(self, seed, folder):
+    def __init__(self, seed, folder, troubles=None):
         self.rng = Random(seed)
         self._troubles = {trouble for trouble in TROUBLES if self.rng.random() < 0.85}
+        if troubles is not None:
+            self._troubles = troubles
         self.reached = set()
         self.comparisons = []
         first_day = date(YEAR, 1, 1)
@@ -91,10 +97,14 @@ class Year:
     def send(self, signer, word, fields, cycle=CYCLE, **attributes):
         """Return the judge's answer: ``recorded``, or the code of the refusal."""
         self.now += _STEP
-        # The log takes numbers and dates as text, as a YAML file gives them.
-        fields = json.loads(json.dumps(fields, default=str), parse_int=str)
-        refusal = self.log.send(self.now, cycle, f"{signer} {word}", fields, **attributes)
+        heading = f"{signer} {word}"
+        refusal = self.log.send(self.now, cycle, heading, self.as_text(fields), **attributes)
         return refusal or "recorded"
+
+    @staticmethod
+    def as_text(fields):
+        """The log takes numbers and dates as text, as a YAML file gives them."""
+        return json.loads(json.dumps(fields, default=str), parse_int=str)
 
     def enter(self, signer, word, attributes=None, **fields):
         """Send an event that the story needs."""

@@ -61,7 +61,11 @@ def _classes(_year, _fields):
 
 
 def _pledge(_year, fields):
-    return {"targets": [target | {"value": FIRST_TARGET} for target in fields["targets"]]}
+    return {
+        "targets": [
+            target | {"value": FIRST_TARGET, "measure": "bài"} for target in fields["targets"]
+        ]
+    }
 
 
 def _scores(year, fields):

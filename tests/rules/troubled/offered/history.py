@@ -17,6 +17,7 @@ class History:
 
     def __init__(self):
         self.played = defaultdict(list)
+        self.publishers = defaultdict(set)
         self._events = []
         self._acts = 0
 
@@ -25,6 +26,7 @@ class History:
         word = envelope["type"].split(".")[2]
         data = envelope["data"]
         self.played[word].append(data)
+        self.publishers[word].add(envelope["source"].rpartition("/")[2])
         if envelope["subject"] != CYCLE:
             return
         if not envelope["source"].startswith("/services/"):

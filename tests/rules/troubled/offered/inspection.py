@@ -1,6 +1,8 @@
 """The checks of an offered year's mornings, and what the year has reached."""
 
+from tests.rules.troubled import sums
 from tests.rules.troubled.offered import figures, open_awards, open_work
+from tests.rules.troubled.offered.requests import Requests
 from tests.rules.troubled.record import MULTIPLES
 
 SETBACKS = ("tie", "lesser award", "returned dossier")
@@ -12,12 +14,14 @@ _RESULTS = ("ranking-consolidated", "outcome-decided", "commendation-decided", "
 
 def play_and_inspect(year):
     checked_tasks = set()
+    mailed = Requests()
     results = None
     for _ in year.mornings():
         mails = year.outlets.new_mails()
         _check(year, open_work.tasks, checked_tasks)
         _check(year, open_work.board)
         _check(year, open_work.digests, mails)
+        _check(year, mailed.requests, mails)
         _check(year, open_work.dossier_deadlines)
         _check(year, figures.mail_figures, mails)
         before = results
@@ -25,6 +29,7 @@ def play_and_inspect(year):
         with year.reading("papers"):
             _inspect_results(year, has_new_figures=results != before)
         year.reached.update(_setbacks(year))
+    year.check(*sums.CHECKS)
 
 
 def _inspect_results(year, *, has_new_figures):

@@ -108,6 +108,16 @@ class Offers:
         return sorted(actions, key=lambda action: action.name)
 
 
+def is_offered(year, party, word, cycle):
+    """Return whether a judge offers *party* an event of a type in any *cycle*, or in the registry."""
+    return any(
+        offer.data.word() == word
+        for fold in year.log.folds.values()
+        for subject in (cycle, AUTHORITY)
+        for offer in offers(fold.judge, fold.view(), subject, _source(party), year.now)
+    )
+
+
 def would_accept(year, awards, *, voted):
     """
     Return whether the judge would accept all of *awards*, without a superior's file, once the pending steps are done.

@@ -79,9 +79,9 @@ class OfferedYear(Year):
         for number in (YEAR, YEAR + 1):
             self.enter("SYT", "calendar-published", year=number, holidays=[f"{number}-09-02"])
         self.enter("SYT", "regulation-issued", **terms.draw_regulation(self))
+        self.outlets.subscribe([*NAMES, AUTHORITY])
         self.enter("SYT", "cycle-opened")
         self.enter("SYT", "recording-granted", recorder="SYT", units=self.record.members())
-        self.outlets.subscribe(NAMES)
 
     def _work(self):
         """Take all that is planned for today, and what follows from it at once."""
