@@ -155,14 +155,14 @@ def provision(
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
     from services.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
-    from services.tools.operations.failover_settings import check_failover_settings  # noqa: PLC0415 - as above
-    from services.tools.operations.provision import (  # noqa: PLC0415 - as above
+    from services.tools.operations.provisioning.failover_settings import check_failover_settings  # noqa: PLC0415 - as above
+    from services.tools.operations.provisioning.replication import Hosts  # noqa: PLC0415 - as above
+    from services.tools.operations.provisioning.secrets_folder import (  # noqa: PLC0415 - as above
         SecretsFolder,
         check_log_name,
         prepare_application_folder,
     )
-    from services.tools.operations.replication import Hosts  # noqa: PLC0415 - as above
-    from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
+    from services.tools.operations.stores.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
 
     if check:
         _check_volumes()
@@ -197,7 +197,7 @@ def provision(
 
 
 def _check_volumes() -> None:
-    from services.tools.operations.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.log.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
     from services.tools.repair.start import check_files  # noqa: PLC0415 - as above
     from services.tools.repair.stores import Stores  # noqa: PLC0415 - as above
 
@@ -208,8 +208,8 @@ def _check_volumes() -> None:
 @app.command(hidden=True)
 def check_log() -> None:
     """Fail if Redis or the archive has lost entries. Compose runs this once Redis has started."""
-    from services.tools.operations.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
-    from services.tools.operations.redis_connection import RedisUnavailableError  # noqa: PLC0415 - as above
+    from services.tools.operations.log.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.stores.redis_connection import RedisUnavailableError  # noqa: PLC0415 - as above
     from services.tools.repair.lost_entries import check_log_length  # noqa: PLC0415 - as above
     from services.tools.repair.start import repair_or_stop  # noqa: PLC0415 - as above
     from services.tools.repair.stores import Stores  # noqa: PLC0415 - as above

@@ -17,7 +17,11 @@ from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.self_check import SelfCheckError, is_verification_due, verify_archive
 from services.archive.store import Archive, SealedLog
 from services.reporting.temporary_rebuilds import fingerprints_at_position
-from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
+from services.tools.operations.founding.new_log import (
+    CHECKPOINT_KEY,
+    load_or_create_key,
+    plan_new_log,
+)
 from thidua.audit.authentic import Authenticity
 from thidua.clock import format_instant, parse_instant, to_ms
 from thidua.deciding.genesis import first_entries

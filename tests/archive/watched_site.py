@@ -15,7 +15,7 @@ from services.reporting.database import (
 )
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projections.registry.units import authorities
-from services.tools.operations.health import assess_health
+from services.tools.operations.health.assessment import assess_health
 from tests.deploy.healthy_system import HOST, WELL
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from services.tools.operations.init import plan_new_log
+from services.tools.operations.founding.new_log import plan_new_log
 from services.tools.scenarios.rehearsal import PureDoor
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed

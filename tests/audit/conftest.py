@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.archive.store import PUBLIC
-from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed

@@ -10,7 +10,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.archive.store import Archive
-from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor

@@ -6,7 +6,11 @@ from typing import Any
 
 import redis
 
-from services.tools.operations.restore_log import inspect_redis, restore, verify_for_restore
+from services.tools.operations.recovery.restore_log import (
+    inspect_redis,
+    restore,
+    verify_for_restore,
+)
 from tests.audit.copies import Copy
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog

@@ -12,8 +12,8 @@ import redis
 from typer.testing import CliRunner
 
 from services.archive.store import PUBLIC
-from services.tools.operations.init import RECORD
-from services.tools.operations.log_commands import app
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.log.log_commands import app
 from services.tools.runtime.processes import System
 from services.tools.scenarios.results import write_trust_policy
 from services.tools.scenarios.sandbox import JUDGES, Sandbox

@@ -11,9 +11,9 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.tools.operations.init import RECORD
-from services.tools.operations.log_commands import app
-from services.tools.operations.restore_log import (
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.log.log_commands import app
+from services.tools.operations.recovery.restore_log import (
     NotRestoredError,
     inspect_redis,
     verify_for_restore,

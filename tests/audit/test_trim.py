@@ -23,9 +23,9 @@ from services.archive.trimming import FOLLOWERS, NotTrimmedError
 from services.door.door import Door
 from services.reporting.database import open_engine
 from services.reporting.trimmed_entries import project_trimmed_entries
-from services.tools.operations.init import RECORD
-from services.tools.operations.log_commands import app
-from services.tools.operations.redis_connection import open_full_log_reader
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.log.log_commands import app
+from services.tools.operations.stores.redis_connection import open_full_log_reader
 from services.units.domain import JUDGE
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from tests.support.empty_read_models import start_projector

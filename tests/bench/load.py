@@ -19,7 +19,7 @@ from typing import Any, Final
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.tools.operations.init import plan_new_log, write_genesis_entries
+from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
 from services.tools.scenarios.format import Scenario, read_scenario
 from services.units.domain import JUDGE as UNITS
 from thidua.client.door_client import Publisher

@@ -14,7 +14,11 @@ from services.tools.backup.manifest import ARCHIVE
 from services.tools.backup.rotation import KEPT_EXTRAS
 from services.tools.caretaker.backup_settings import BUCKET_URL
 from services.tools.caretaker.extra_rules import last_duration
-from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, write_genesis_record
+from services.tools.operations.founding.new_log import (
+    CHECKPOINT_KEY,
+    load_or_create_key,
+    write_genesis_record,
+)
 from services.tools.serve.data_folder import DataFolder
 from tests.bench.caretakers import run_as_operator, serving_with_backup
 from tests.bench.province import AUTHORITY, UNITS, play_province, province_scenario, unit_code

@@ -27,7 +27,7 @@ SETTLE_SECONDS: Final = 5
 _PLAY: Final = """
 import asyncio, sys
 from pathlib import Path
-from services.tools.operations.init import recreate_genesis_record
+from services.tools.operations.founding.new_log import recreate_genesis_record
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
 

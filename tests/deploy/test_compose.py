@@ -10,9 +10,9 @@ import pytest
 import yaml
 
 from services.reporting.database import MAX_CONNECTIONS
-from services.tools.operations.health import DECIDING, PROCESSES
-from services.tools.operations.secret_mounts import SECRETS_BY_MOUNT
-from services.tools.operations.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
+from services.tools.operations.health.assessment import DECIDING, PROCESSES
+from services.tools.operations.provisioning.secret_mounts import SECRETS_BY_MOUNT
+from services.tools.operations.stores.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
 from tests.deploy.stack import DEPLOY, variables
 
 COMPOSE: dict[str, Any] = yaml.safe_load((DEPLOY / "compose.yaml").read_text(encoding="utf-8"))

@@ -18,7 +18,7 @@ from services.tools.operations.doctor import (
     redact_secrets,
     write_bundle,
 )
-from services.tools.operations.health import PROCESSES
+from services.tools.operations.health.assessment import PROCESSES
 from tests.deploy.healthy_system import WELL
 from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey

@@ -9,7 +9,12 @@ from threading import Thread
 import pytest
 from cryptography import x509
 
-from services.tools.operations.entry_points import PROXY, SITE, entry_point_urls, probe_entry_point
+from services.tools.operations.health.entry_points import (
+    PROXY,
+    SITE,
+    entry_point_urls,
+    probe_entry_point,
+)
 from tests.support.certificates import LIFETIME, PRIVATE, issued
 from tests.support.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port

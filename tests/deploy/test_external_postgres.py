@@ -12,14 +12,14 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.reporting.settings import ArchiveReaderSettings
 from services.reporting.snapshot import read_snapshot
-from services.tools.operations.provision import _create_roles_sql
+from services.tools.operations.provisioning.postgres_roles import create_roles_sql
 from services.tools.scenarios.demo import SEED
 from tests.support.played import played
 from thidua.service.store_faults import StoreRefusedError
 from thidua.testing.servers import own_postgres
 
 pytestmark = pytest.mark.postgres
-SCRIPT = _create_roles_sql({"reporting": "a", "reader": "b"})
+SCRIPT = create_roles_sql({"reporting": "a", "reader": "b"})
 
 
 @pytest.fixture

@@ -12,8 +12,7 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.tools.operations.backup_report import BackupReport
-from services.tools.operations.health import (
+from services.tools.operations.health.assessment import (
     DECIDING,
     FOLLOWERS,
     PROCESSES,
@@ -23,6 +22,7 @@ from services.tools.operations.health import (
     HealthSnapshot,
     assess_health,
 )
+from services.tools.operations.health.backup_report import BackupReport
 from services.tools.operations.status import (
     CARETAKER_STATUS,
     HealthPoller,

@@ -10,7 +10,8 @@ import redis
 import typer
 from typer.testing import CliRunner
 
-from services.tools.operations.init import RECORD, init
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.init import init
 from services.tools.setup.log_app import app as log_app
 from thidua.service.embedded_redis import free_port
 

@@ -18,7 +18,7 @@ from services.portal.metrics import WebMetrics
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
-from services.tools.operations.health import PROCESSES as ASKED
+from services.tools.operations.health.assessment import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
 from services.tools.runtime.factories import APART, OPTIONAL, PROCESSES
 from tests.deploy.stack import DEPLOY

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.operations.parked import ReportingUnavailableError
+from services.tools.operations.health.parked import ReportingUnavailableError
 from services.tools.operations.status import parked
 from tests.support.loopback import listening
 from thidua.service.embedded_redis import LOOPBACK, free_port

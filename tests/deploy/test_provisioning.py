@@ -15,15 +15,14 @@ import redis.asyncio
 
 from services.access.mode import read_mode, store_mode
 from services.door.drafts import DraftStore, HandedOver
-from services.tools.operations.provision import (
-    ACCESS_LIST,
+from services.tools.operations.provisioning.private_files import password_digest
+from services.tools.operations.provisioning.redis_users import (
     ROLES,
-    SecretsFolder,
-    password_digest,
     publisher_acl_rule,
     redis_write_permissions,
     subscriber_grants,
 )
+from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from tests.deploy.rights import known_rights
 from thidua.log import Names
 from thidua.log.entry_index import EntryIndex, Place

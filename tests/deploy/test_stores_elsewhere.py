@@ -13,8 +13,8 @@ from cryptography import x509
 from sqlalchemy import create_engine, make_url, text
 from sqlalchemy.exc import OperationalError
 
-from services.tools.operations.provision import ACCESS_LIST, SecretsFolder
-from services.tools.operations.store_address import (
+from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.operations.stores.store_address import (
     POSTGRES_EXAMPLE,
     REDIS_EXAMPLE,
     StoreAddressError,

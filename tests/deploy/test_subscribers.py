@@ -20,7 +20,7 @@ from services.archive.event_streams import StreamPublisher
 from services.portal.core.log_watcher import LogWatcher
 from services.portal.features.feed.feed import add_feed
 from services.tools.operations import redis_access
-from services.tools.operations.provision import ACCESS_LIST, SecretsFolder
+from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from tests.archive.growing_log import adjustment, growing_log
 from tests.docs.markdown_pages import blocks
 from tests.reporting.entries import Entries, unit

@@ -18,7 +18,7 @@ from services.ballots.page.routes import BallotsSettings
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
 from services.pledges.app import create_app as pledges_app
-from services.tools.operations.init import plan_new_log, write_genesis_entries
+from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
 from services.tools.scenarios.format import read_scenario
 from services.units.app import create_app as units_app
 from thidua.client.door_client import Publisher

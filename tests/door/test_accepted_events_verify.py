@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.tools.operations.init import plan_new_log
+from services.tools.operations.founding.new_log import plan_new_log
 from services.tools.scenarios import format as scenarios
 from tests.door.stepped import JUDGES, SteppedLog, stepped_log
 from tests.door.unusual_events import AUTHORITY, OTHER_AUTHORITY, Message, Mischief

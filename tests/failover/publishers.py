@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from redis import RedisError
 
-from services.tools.operations.provision import PUBLISHER
-from services.tools.operations.replication import REDIS_PORT
+from services.tools.operations.provisioning.redis_users import PUBLISHER
+from services.tools.operations.provisioning.replication import REDIS_PORT
 from services.tools.scenarios.format import read_scenario
 from tests.failover.checker import Acknowledgement
 from tests.failover.installation import AUTHORITY, ORIGIN, STREAM_PUBLISHER, FailedError

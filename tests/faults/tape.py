@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.operations.init import write_genesis_entries
+from services.tools.operations.founding.new_log import write_genesis_entries
 from services.tools.runtime.processes import ALL, System
 from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log

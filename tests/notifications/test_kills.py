@@ -14,7 +14,7 @@ from standardwebhooks import Webhook
 from services.archive.store import SealedLog
 from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
-from services.tools.operations.provision import render_redis_acl
+from services.tools.operations.provisioning.redis_users import render_redis_acl
 from services.tools.runtime.processes import NOTIFICATIONS
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox

@@ -19,8 +19,8 @@ from typing import NamedTuple
 import pytest
 
 from services.archive.store import PUBLIC
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import RECORD
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import RECORD
 from services.tools.runtime.proxy import serve_proxy
 from tests.door.evidence.files import PDF
 from tests.publishers.gateway import (

@@ -18,7 +18,7 @@ from thidua.uploading import EvidenceClient, NotTakenError
 from typer.testing import CliRunner
 
 from services.access.mode import read_mode
-from services.tools.operations.log_commands import app
+from services.tools.operations.log.log_commands import app
 from services.tools.runtime.processes import System
 from services.tools.runtime.proxy import serve_proxy
 from tests.released.breaks import covers

@@ -13,7 +13,7 @@ from services.door.app import create_app as create_door
 from services.door.settings import DoorSettings
 from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
-from services.tools.operations.health import HealthSnapshot, assess_health
+from services.tools.operations.health.assessment import HealthSnapshot, assess_health
 from services.tools.operations.status import parse_metrics
 from thidua.errors import SettingsError
 from thidua.service._optional_settings import FEATURES, create_without_invalid_features

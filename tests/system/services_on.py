@@ -3,7 +3,7 @@
 import asyncio
 from contextlib import contextmanager
 
-from services.tools.operations.init import write_genesis_entries
+from services.tools.operations.founding.new_log import write_genesis_entries
 from services.tools.runtime.processes import System
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from thidua.service.embedded_redis import RedisServer

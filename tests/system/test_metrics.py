@@ -15,7 +15,7 @@ from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
 from services.combined import create_app as reporting_app
-from services.tools.operations.health import assess_health
+from services.tools.operations.health.assessment import assess_health
 from services.tools.operations.status import (
     HealthPoller,
     format_report,
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from pathlib import Path
 
-    from services.tools.operations.health import Figures, HealthSnapshot
+    from services.tools.operations.health.assessment import Figures, HealthSnapshot
 
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.real_clock]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.operations.init import plan_new_log, write_genesis_entries
+from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
 from tests.support.clock import real_now, this_year
 from thidua.client.door_client import DoorClient, Publisher, Reply

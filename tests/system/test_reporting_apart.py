@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from services.reporting.temporary_rebuilds import fingerprints_of_log
-from services.tools.operations.init import write_genesis_entries
+from services.tools.operations.founding.new_log import write_genesis_entries
 from services.tools.runtime.processes import APART, System
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.door.traces import VOTE_TYPES
-from services.tools.operations.init import write_genesis_entries
+from services.tools.operations.founding.new_log import write_genesis_entries
 from services.tools.runtime.processes import APART, System
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log

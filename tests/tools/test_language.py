@@ -5,8 +5,8 @@ import pickle
 
 import pytest
 
-from services.tools.operations.log_commands import load_trust_policy
-from services.tools.operations.restore_log import NotRestoredError
+from services.tools.operations.log.log_commands import load_trust_policy
+from services.tools.operations.recovery.restore_log import NotRestoredError
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.link import InvitationLink
 from thidua._language import Language, both, concat, fill, in_language, message_of

@@ -40,7 +40,7 @@ from services.tools.auditing.replaying import (
     rows_by_primary_key,
 )
 from services.tools.language import LanguageOption
-from services.tools.operations.redis_connection import open_full_log_reader
+from services.tools.operations.stores.redis_connection import open_full_log_reader
 from thidua._language import both, concat
 from thidua.audit.comparing import compare
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment

@@ -36,8 +36,9 @@ from services.tools.backup.key_checks import (
     format_key_findings,
 )
 from services.tools.backup.marker import record_backup, record_verification
-from services.tools.operations.init import POLICY_FILE, RECORD
-from services.tools.operations.log_commands import (
+from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
+from services.tools.operations.keys.root_key import warn_if_copy_lacks_root_key
+from services.tools.operations.log.log_commands import (
     HOME,
     VERIFICATION_ERRORS,
     Home,
@@ -46,8 +47,7 @@ from services.tools.operations.log_commands import (
     exit_on_error,
     load_trust_policy,
 )
-from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.root_key import warn_if_copy_lacks_root_key
+from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli._progress import progress_bar

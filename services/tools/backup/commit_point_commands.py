@@ -17,13 +17,7 @@ from services.tools.backup.discarding import StillRunningError
 from services.tools.backup.evidence_copy import evidence_recorded_as_stored
 from services.tools.backup.restore import AcceptLoss, Access, KeysFolder, Reason, run_restore
 from services.tools.backup.restore_files import chown_to_folder_owner
-from services.tools.operations.committed_log import (
-    configured_commit_point,
-    fill_redis,
-    read_committed_entries,
-    require_commit_point,
-)
-from services.tools.operations.log_commands import (
+from services.tools.operations.log.log_commands import (
     HOME,
     Home,
     PolicyFile,
@@ -32,7 +26,13 @@ from services.tools.operations.log_commands import (
     load_trust_policy,
     run_with_log,
 )
-from services.tools.operations.restore_log import LogToRestore, running_services
+from services.tools.operations.recovery.committed_log import (
+    configured_commit_point,
+    fill_redis,
+    read_committed_entries,
+    require_commit_point,
+)
+from services.tools.operations.recovery.restore_log import LogToRestore, running_services
 from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show

@@ -12,7 +12,7 @@ from services.door.evidence.store import FileUsageRecord, store_upload
 from services.tools.backup.evidence_copy import EVIDENCE, evidence_recorded_as_stored
 from services.tools.backup.manifest import ARCHIVE
 from services.tools.backup.restore_files import PUBLIC_FILE_MODE, copy_tree
-from services.tools.operations.committed_log import read_committed_entries
+from services.tools.operations.recovery.committed_log import read_committed_entries
 from thidua.log import read_entry
 from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.notes import unsigned
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.tools.backup.redis_state import RedisSnapshot
-    from services.tools.operations.restore_log import LogToRestore
+    from services.tools.operations.recovery.restore_log import LogToRestore
     from thidua.service._bucket import BucketAddress
     from thidua.service._commit_point import CommitPoint
     from thidua.tlog.notes import NoteSigner

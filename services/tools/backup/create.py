@@ -50,9 +50,9 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import contains_credentials
-from services.tools.operations.founding_record import FOLDER_CONFIRMATION
-from services.tools.operations.restore_log import archive_folder, check_merkle_tree
-from services.tools.operations.secret_mounts import MOUNTS
+from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
+from services.tools.operations.provisioning.secret_mounts import MOUNTS
+from services.tools.operations.recovery.restore_log import archive_folder, check_merkle_tree
 from thidua._language import both, concat
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError

@@ -15,12 +15,12 @@ from sqlalchemy import MetaData
 from services.archive.store import SealedLog
 from services.door.evidence.settings import COMMIT_POINT_FOLDER
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
-from services.tools.operations.committed_log import configured_commit_point
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import POLICY_FILE, RECORD
-from services.tools.operations.log_commands import HOME, Home, RedisUrl, exit_on_error
-from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import running_services
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
+from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, exit_on_error
+from services.tools.operations.recovery.committed_log import configured_commit_point
+from services.tools.operations.recovery.restore_log import running_services
+from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from services.tools.backup.manifest import check_files, read_keys_manifest
-from services.tools.operations.door_key_files import DoorKeyFiles, public_key_in
-from services.tools.operations.init import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
-from services.tools.operations.restore_log import KeyMismatchError
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
+from services.tools.operations.keys.door_key_files import DoorKeyFiles, public_key_in
+from services.tools.operations.recovery.restore_log import KeyMismatchError
 from services.units.domain import JUDGE as UNITS
 from thidua._language import both, concat
 from thidua.client.receipts import DOOR
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.tools.backup.redis_state import RedisSnapshot
-    from services.tools.operations.restore_log import LogToRestore
+    from services.tools.operations.recovery.restore_log import LogToRestore
     from thidua.tlog.policy import Policy
 
 _INACTIVE_DOOR_KEY: Final = both(

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.backup_marker import FILE, BackupMarker, Proof, read_marker
+from services.tools.operations.health.backup_marker import FILE, BackupMarker, Proof, read_marker
 from thidua.clock import format_instant
 from thidua.tlog.writing import write_whole
 

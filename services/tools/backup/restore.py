@@ -64,13 +64,8 @@ from services.tools.backup.witnesses import (
     check_no_entries_lost,
     query_witnesses,
 )
-from services.tools.operations.committed_log import (
-    configured_commit_point,
-    fill_redis,
-    require_commit_point,
-)
-from services.tools.operations.init import CHECKPOINT_KEY
-from services.tools.operations.log_commands import (
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY
+from services.tools.operations.log.log_commands import (
     HOME,
     Home,
     PolicyFile,
@@ -78,14 +73,19 @@ from services.tools.operations.log_commands import (
     exit_on_error,
     load_trust_policy,
 )
-from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import (
+from services.tools.operations.recovery.committed_log import (
+    configured_commit_point,
+    fill_redis,
+    require_commit_point,
+)
+from services.tools.operations.recovery.restore_log import (
     LogToRestore,
     NotRestoredError,
     inspect_redis,
     validate_reason,
 )
-from services.tools.operations.restore_log import restore as write_log
+from services.tools.operations.recovery.restore_log import restore as write_log
+from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli._progress import progress_bar

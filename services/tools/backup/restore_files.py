@@ -28,8 +28,8 @@ from services.tools.backup.create import SUBSCRIPTIONS
 from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.key_checks import find_genesis_folder
 from services.tools.backup.manifest import InvalidBackupError
-from services.tools.operations.door_key_files import FORMER_KEYS
-from services.tools.operations.init import PRIVATE, RECORD
+from services.tools.operations.founding.new_log import PRIVATE, RECORD
+from services.tools.operations.keys.door_key_files import FORMER_KEYS
 from thidua._language import both, concat, english
 from thidua.errors import RejectError
 from thidua.tlog.writing import sync_folders
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.tools.operations.restore_log import LogToRestore
+    from services.tools.operations.recovery.restore_log import LogToRestore
     from thidua.log.redis_log import RedisLog
 
 

@@ -26,7 +26,7 @@ from services.tools.backup.commands import (
     back_up_from_settings,
 )
 from services.tools.backup.marker import record_backup, record_verification
-from services.tools.operations.log_commands import (
+from services.tools.operations.log.log_commands import (
     HOME,
     Home,
     PolicyFile,
@@ -34,8 +34,8 @@ from services.tools.operations.log_commands import (
     exit_on_error,
     load_trust_policy,
 )
-from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
+from services.tools.operations.recovery.restore_log import CLIENT_NAME_PREFIX
+from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from services.tools.operations.suggestions import Installation, operator_command
 from thidua._language import both, concat, labelled
 from thidua._release import development_warning

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Literal
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from services.tools.operations.problems import Problem
+    from services.tools.operations.health.problems import Problem
 
 
 @dataclass(frozen=True, slots=True)

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.tools.caretaker.alert_settings import AlertFile
-    from services.tools.operations.problems import Problem
+    from services.tools.operations.health.problems import Problem
 
 log = structlog.get_logger(__name__)
 

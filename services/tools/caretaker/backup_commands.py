@@ -35,18 +35,18 @@ from services.tools.caretaker.backup_state import (
 )
 from services.tools.caretaker.folder_commands import confirm_folder, parse_place, withdraw_folder
 from services.tools.caretaker.off_machine import MountMissingError, check_mount
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import RECORD
-from services.tools.operations.key_digests import (
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.keys.root_key import warn_if_copy_lacks_root_key
+from services.tools.operations.log.log_commands import HOME, Home, exit_on_error
+from services.tools.operations.provisioning.key_digests import (
     commit_point_file,
     key_digests,
     list_secret_names,
     secret_digests,
     split_digests,
 )
-from services.tools.operations.log_commands import HOME, Home, exit_on_error
-from services.tools.operations.root_key import warn_if_copy_lacks_root_key
-from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
+from services.tools.operations.provisioning.secret_mounts import COMMIT_POINT_FILE
 from services.tools.operations.suggestions import (
     FOLDER,
     Installation,

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.tools.caretaker.backup_scheduler import BackupScheduler
-    from services.tools.operations.backup_report import Uncopied
+    from services.tools.operations.health.backup_report import Uncopied
 
 
 class BackupMetrics(Collector):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.backup_report import BackupReport
-from services.tools.operations.key_digests import list_secret_names, split_digests
+from services.tools.operations.health.backup_report import BackupReport
+from services.tools.operations.provisioning.key_digests import list_secret_names, split_digests
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import both, concat
 from thidua.clock import LOCAL
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
         Task,
         TaskState,
     )
-    from services.tools.operations.backup_marker import BackupMarker
+    from services.tools.operations.health.backup_marker import BackupMarker
 
 HOUR: Final = timedelta(hours=1)
 GRACE: Final = 2 * HOUR

@@ -36,8 +36,8 @@ from services.tools.caretaker.extra_rules import (
 from services.tools.caretaker.live_log import LiveLog
 from services.tools.caretaker.off_machine import MountMissingError, check_mount
 from services.tools.caretaker.task_process import TaskFailedError, TaskRunner
-from services.tools.operations.backup_marker import FILE as MARKER_FILE
-from services.tools.operations.backup_marker import read_marker
+from services.tools.operations.health.backup_marker import FILE as MARKER_FILE
+from services.tools.operations.health.backup_marker import read_marker
 from thidua._language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
@@ -48,7 +48,7 @@ if TYPE_CHECKING:
 
     from services.tools.caretaker.backup_settings import BackupScheduleSettings
     from services.tools.caretaker.backup_state import AnyTask
-    from services.tools.operations.backup_marker import BackupMarker
+    from services.tools.operations.health.backup_marker import BackupMarker
 
 log = structlog.get_logger(__name__)
 

@@ -16,7 +16,7 @@ from services.tools.caretaker.backup_state import (
 from services.tools.caretaker.extra_rules import last_duration, pause_after_backup
 from services.tools.caretaker.off_machine import MountMissingError, is_confirmed
 from services.tools.caretaker.uncopied import last_copied_position
-from services.tools.operations.backup_report import (
+from services.tools.operations.health.backup_report import (
     STATE_UNKNOWN,
     BackupReport,
     ExtraBackups,

@@ -44,9 +44,9 @@ from services.tools.caretaker.backup_state import (
 )
 from services.tools.caretaker.off_machine import check_mount
 from services.tools.operations.doctor import redact_secrets
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import POLICY_FILE, RECORD
-from services.tools.operations.log_commands import (
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
+from services.tools.operations.log.log_commands import (
     VERIFICATION_ERRORS,
     exit_on_error,
     load_trust_policy,

@@ -14,8 +14,8 @@ from services.tools.caretaker.off_machine import (
     is_confirmed,
     withdraw_confirmation,
 )
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.log_commands import HOME, Home, exit_on_error
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.log.log_commands import HOME, Home, exit_on_error
 from services.tools.operations.suggestions import PLACE_WORDINGS
 from thidua._language import both, labelled
 from thidua.cli._help import command_help

@@ -16,14 +16,14 @@ from services.tools.caretaker.alert_channels import (
     delivery_error,
 )
 from services.tools.caretaker.alerter import Alerter
-from services.tools.operations.damage import damage_warnings
-from services.tools.operations.health import (
+from services.tools.operations.health.assessment import (
     CARETAKER,
     REPLICAS_WARNING,
     CaretakerStatus,
     assess_health,
 )
-from services.tools.operations.key_changes import recent_key_changes
+from services.tools.operations.health.damage import damage_warnings
+from services.tools.operations.health.key_changes import recent_key_changes
 from services.tools.operations.status import HealthPoller, create_poller, parse_metrics
 from thidua._language import both
 from thidua.errors import SettingsError
@@ -33,8 +33,8 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.tools.caretaker.alert_settings import AlertSettings
-    from services.tools.operations.backup_report import BackupReport
-    from services.tools.operations.health import HealthSnapshot
+    from services.tools.operations.health.assessment import HealthSnapshot
+    from services.tools.operations.health.backup_report import BackupReport
 
 log = structlog.get_logger(__name__)
 

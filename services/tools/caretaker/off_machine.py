@@ -11,7 +11,7 @@ import json
 import secrets
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.founding_record import FOLDER_CONFIRMATION
+from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
 from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat
 from thidua.errors import RejectError

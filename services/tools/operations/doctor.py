@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from services.tools.operations.health import assess_health
+from services.tools.operations.health.assessment import assess_health
 from services.tools.operations.status import create_poller, format_report
 from thidua._language import both, concat
 from thidua.cli._help import command_help
@@ -23,7 +23,7 @@ from thidua.errors import RejectError
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.tools.operations.health import HealthSnapshot
+    from services.tools.operations.health.assessment import HealthSnapshot
 
 DATE: Final = (1980, 1, 1, 0, 0, 0)
 """The fixed timestamp of every zip member, which makes the bundle reproducible."""

@@ -18,15 +18,17 @@ from services.archive.subscribers import (
     subscribers_with_redis_user,
 )
 from services.door.recent_events import RecentEventCache
-from services.tools.operations.provision import (
-    PUBLISHER,
+from services.tools.operations.provisioning.private_files import (
     new_password,
     password_digest,
-    publisher_acl_rule,
-    subscriber_acl_rule,
     write_private_file,
 )
-from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
+from services.tools.operations.provisioning.redis_users import (
+    PUBLISHER,
+    publisher_acl_rule,
+    subscriber_acl_rule,
+)
+from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo

@@ -19,15 +19,7 @@ from pydantic import TypeAdapter
 from pydantic_settings import BaseSettings, SettingsConfigDict
 
 from services.access.mode import LABELS
-from services.tools.operations.awaited_setup import NOT_SET_UP, is_setup_awaited
-from services.tools.operations.backup_marker import read_marker
-from services.tools.operations.entry_points import (
-    DEFAULT_DOMAIN,
-    SITE_NAME,
-    entry_point_urls,
-    probe_entry_point,
-)
-from services.tools.operations.health import (
+from services.tools.operations.health.assessment import (
     CARETAKER,
     COMBINED_REPORTING,
     DECIDING,
@@ -40,8 +32,16 @@ from services.tools.operations.health import (
     HealthSnapshot,
     assess_health,
 )
-from services.tools.operations.parked import fetch_parked_entries, read_parked_entries
-from services.tools.operations.readiness_words import with_vietnamese
+from services.tools.operations.health.awaited_setup import NOT_SET_UP, is_setup_awaited
+from services.tools.operations.health.backup_marker import read_marker
+from services.tools.operations.health.entry_points import (
+    DEFAULT_DOMAIN,
+    SITE_NAME,
+    entry_point_urls,
+    probe_entry_point,
+)
+from services.tools.operations.health.parked import fetch_parked_entries, read_parked_entries
+from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation
 from thidua._language import Bilingual, Language, Message, both, concat, join, labelled
 from thidua.cli._help import command_help
@@ -53,9 +53,9 @@ from thidua.service.embedded_redis import LOOPBACK
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.operations.backup_marker import BackupMarker
-    from services.tools.operations.backup_report import ExtraBackups, Uncopied
-    from services.tools.operations.health import Figures
+    from services.tools.operations.health.assessment import Figures
+    from services.tools.operations.health.backup_marker import BackupMarker
+    from services.tools.operations.health.backup_report import ExtraBackups, Uncopied
 
 PORTS: Final = {
     "door": 8081,

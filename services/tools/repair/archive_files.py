@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.archive import acknowledgements, check_results, restores, table_check
 from services.archive.store import PUBLIC
-from services.tools.operations.damage import NOTHING, Damage, NoIntactCopyError
-from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.health.damage import NOTHING, Damage, NoIntactCopyError
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both
 from thidua.errors import ThiduaError

@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from services.tools.backup.encrypted_keys import open_keys_copy
-from services.tools.operations.damage import damage_folders
-from services.tools.operations.log_commands import exit_on_error
-from services.tools.operations.restore_log import validate_reason
+from services.tools.operations.health.damage import damage_folders
+from services.tools.operations.log.log_commands import exit_on_error
+from services.tools.operations.recovery.restore_log import validate_reason
 from services.tools.repair.databases import check_vault
 from services.tools.repair.lost_entries import REASON, check_log_length
 from services.tools.repair.redis_files import check_redis_files

@@ -11,11 +11,20 @@ from dotenv.parser import parse_stream
 
 from services.access.mode import ACCESS, ACCESS_FILE, LABELS, Mode, read_mode, store_mode
 from services.tools.backup.key_checks import find_genesis_folder
-from services.tools.operations.damage import NOTHING, Damage, NoIntactCopyError
-from services.tools.operations.door_key_files import public_key_in
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import CHECKPOINT_KEY, POLICY_FILE, RECORD, SIGNING_SERVICES
-from services.tools.operations.secret_mounts import MOUNTS, ORIGIN_FILE, SECRETS_BY_MOUNT
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import (
+    CHECKPOINT_KEY,
+    POLICY_FILE,
+    RECORD,
+    SIGNING_SERVICES,
+)
+from services.tools.operations.health.damage import NOTHING, Damage, NoIntactCopyError
+from services.tools.operations.keys.door_key_files import public_key_in
+from services.tools.operations.provisioning.secret_mounts import (
+    MOUNTS,
+    ORIGIN_FILE,
+    SECRETS_BY_MOUNT,
+)
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both, concat
 from thidua.tlog.policy import write_policy

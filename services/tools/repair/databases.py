@@ -13,7 +13,7 @@ from services.notifications.store import FILE as NOTIFICATIONS_FILE
 from services.reporting.database import sqlite_url
 from services.tools.backup.create import SUBSCRIPTIONS
 from services.tools.backup.restore_files import restore_subscriptions
-from services.tools.operations.damage import Damage
+from services.tools.operations.health.damage import Damage
 from services.tools.repair.stores import give_to_folder_owner, newest_first, read_or_empty
 from services.tools.vault.backup import read_vault_backup, restore
 from thidua._language import both

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.door.evidence.store import FileUsageRecord
 from services.tools.backup.manifest import read_keys_manifest, read_manifest, size_and_sha256
-from services.tools.operations.damage import Damage
+from services.tools.operations.health.damage import Damage
 from services.tools.operations.suggestions import Suggestion
 from services.tools.repair.stores import last_bytes, newest_first
 from thidua._language import both, concat

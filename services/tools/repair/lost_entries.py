@@ -16,8 +16,8 @@ from services.reporting.database import (
     read_transaction,
     sqlite_url,
 )
-from services.tools.operations.damage import Damage, NoIntactCopyError
-from services.tools.operations.log_commands import restore_log
+from services.tools.operations.health.damage import Damage, NoIntactCopyError
+from services.tools.operations.log.log_commands import restore_log
 from services.tools.repair.archive_files import SIGNATURES_LOSS, newest_checkpoint, rebuild_tree
 from services.tools.repair.databases import READ_MODELS, set_database_aside
 from services.tools.repair.redis_files import REDIS_LOSS

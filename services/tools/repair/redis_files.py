@@ -8,7 +8,7 @@ import shutil
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.damage import Damage
+from services.tools.operations.health.damage import Damage
 from services.tools.repair.stores import last_bytes, read_or_empty
 from thidua._language import both
 

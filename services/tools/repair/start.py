@@ -5,8 +5,8 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
-from services.tools.operations.init import RECORD
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.health.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
 from services.tools.repair import archive_files, configuration, databases
 from services.tools.repair.inessential import check_usage_records, find_warnings
 from services.tools.repair.redis_files import check_redis_files
@@ -17,7 +17,7 @@ from thidua.tlog.writing import write_whole
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from services.tools.operations.damage import Damage
+    from services.tools.operations.health.damage import Damage
     from services.tools.repair.stores import Stores
 
     Check = Callable[[Stores], Iterable[Damage]]

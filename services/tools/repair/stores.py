@@ -12,11 +12,12 @@ from typing import TYPE_CHECKING, Any, Self
 
 from services.archive.store import ArchiveLockedError, SealedLog
 from services.tools.backup.retention import parse_backup_names
-from services.tools.operations.damage import DAMAGED
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.partition import configured_names
-from services.tools.operations.provision import FOUNDING, PRIVATE
-from services.tools.operations.redis_connection import run_with_redis
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.health.damage import DAMAGED
+from services.tools.operations.provisioning.private_files import PRIVATE
+from services.tools.operations.provisioning.secrets_folder import FOUNDING
+from services.tools.operations.stores.partition import configured_names
+from services.tools.operations.stores.redis_connection import run_with_redis
 from services.tools.operations.suggestions import Installation
 from thidua.clock import WallClock
 from thidua.errors import ThiduaError

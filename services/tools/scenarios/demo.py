@@ -145,7 +145,7 @@ def _run(
 ) -> dict[str, Any]:
     collect_seldom()
     # These imports take seconds, so they come after the first progress message.
-    from services.tools.operations.private_redis import PrivateRedis  # noqa: PLC0415 - see above
+    from services.tools.operations.provisioning.private_redis import PrivateRedis  # noqa: PLC0415 - see above
     from services.tools.runtime.forking import FORK_SERVER  # noqa: PLC0415 - see above
     from services.tools.scenarios.demo_keys import with_demo_keys  # noqa: PLC0415 - see above
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above

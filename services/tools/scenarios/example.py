@@ -13,10 +13,10 @@ import httpx
 import typer
 
 from services.reporting.temporary_rebuilds import fingerprints_of_log
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.log_commands import exit_on_error
-from services.tools.operations.policy_file import prepare_paper_record
-from services.tools.operations.root_key import publisher_with_root_key
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.policy_file import prepare_paper_record
+from services.tools.operations.keys.root_key import publisher_with_root_key
+from services.tools.operations.log.log_commands import exit_on_error
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.log_reading import read_entries

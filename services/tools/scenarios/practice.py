@@ -8,7 +8,8 @@ from contextlib import closing
 from typing import TYPE_CHECKING, Any, Final
 
 from services.archive.subscribers import SUBSCRIBER
-from services.tools.operations.provision import PUBLISHER, new_password, password_digest
+from services.tools.operations.provisioning.private_files import new_password, password_digest
+from services.tools.operations.provisioning.redis_users import PUBLISHER
 from services.tools.operations.redis_access import AccessNotGrantedError, RedisAccessManager
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import PROJECT_FILE
@@ -20,7 +21,7 @@ from thidua.service.stream_reader import new_client
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.tools.operations.private_redis import PrivateRedis
+    from services.tools.operations.provisioning.private_redis import PrivateRedis
     from services.tools.scenarios.format import Scenario
     from services.tools.scenarios.sandbox import Sandbox
 

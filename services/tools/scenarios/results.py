@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.archive.store import PUBLIC
 from services.notifications.pages import PREVIEW_PATH
-from services.tools.operations.init import CHECKPOINT_KEY
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY
 from services.tools.runtime.forking import SOURCE_ROOT
 from services.tools.scenarios.practice import EVENT, create_practice_folder, latest_cycle
 from thidua.client.identity import read_key

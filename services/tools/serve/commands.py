@@ -17,13 +17,13 @@ import httpx
 import typer
 
 from services.access.mode import ACCESS, LABELS, Mode
-from services.tools.operations.damage import DamagedDataError
-from services.tools.operations.entry_points import SITE_NAME
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.health import HealthSnapshot, setting_problems
-from services.tools.operations.partition import PARTITION, require_default_partition
-from services.tools.operations.policy_file import prepare_paper_record
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.policy_file import prepare_paper_record
+from services.tools.operations.health.assessment import HealthSnapshot, setting_problems
+from services.tools.operations.health.damage import DamagedDataError
+from services.tools.operations.health.entry_points import SITE_NAME
 from services.tools.operations.status import parse_metrics
+from services.tools.operations.stores.partition import PARTITION, require_default_partition
 from services.tools.operations.suggestions import FOLDER, Installation
 from services.tools.repair.lost_entries import check_log_length
 from services.tools.repair.redis_files import check_redis_files
@@ -61,7 +61,7 @@ from thidua.tlog.writing import write_whole
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from services.tools.operations.problems import Problem
+    from services.tools.operations.health.problems import Problem
     from services.tools.runtime.processes import System
     from services.tools.setup.link import InvitationLink
 

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.init import RECORD
-from services.tools.operations.provision import FOUNDING
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.provisioning.secrets_folder import FOUNDING
 from thidua._language import both, concat
 from thidua.errors import RetryError, ThiduaError
 from thidua.operating_system import locked, sync_folder

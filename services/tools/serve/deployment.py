@@ -7,8 +7,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import IO, TYPE_CHECKING, Any
 
-from services.tools.operations.private_redis import PrivateRedis
-from services.tools.operations.provision import write_private_file
+from services.tools.operations.provisioning.private_files import write_private_file
+from services.tools.operations.provisioning.private_redis import PrivateRedis
 from services.tools.runtime.processes import System
 from services.tools.serve.children import fork, kill_orphans, spawn
 from services.tools.servers.installer import ensure_server

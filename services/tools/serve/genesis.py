@@ -9,8 +9,8 @@ from unicodedata import normalize
 from dotenv import set_key
 
 from services.access.mode import ACCESS
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import (
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import (
     LogLostError,
     check_commit_point_unused,
     existing_log_name,

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 from dotenv import dotenv_values
 
 from services.reporting.database import sqlite_url
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.key_digests import key_digests
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.provisioning.key_digests import key_digests
 from services.tools.serve.data_folder import FolderError
 from thidua._language import both
 from thidua.service._bucket import BucketAddress

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from services.access.mode import ACCESS, LABELS, Mode, read_mode, store_mode
-from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.setup.commands import Home
 from thidua._language import both
 from thidua.cli._help import command_help

@@ -13,14 +13,14 @@ import httpx
 import typer
 
 from services.access.mode import ACCESS, parse_mode, store_mode
-from services.tools.operations.init import (
+from services.tools.operations.founding.new_log import (
     RECORD,
     check_commit_point_unused,
     existing_log_name,
-    init,
 )
-from services.tools.operations.policy_file import prepare_paper_record
-from services.tools.operations.root_key import publisher_with_root_key
+from services.tools.operations.founding.policy_file import prepare_paper_record
+from services.tools.operations.init import init
+from services.tools.operations.keys.root_key import publisher_with_root_key
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
     AUTHORITY,

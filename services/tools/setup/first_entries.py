@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING
 
-from services.tools.operations.init import (
+from services.tools.operations.founding.new_log import (
     genesis_time_ms,
     plan_new_log,
     write_genesis_entries,

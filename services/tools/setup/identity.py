@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.tools.operations.founding_record import generate_log_name, has_example_domain
+from services.tools.operations.founding.founding_record import generate_log_name, has_example_domain
 from thidua._language import both, concat
 from thidua.contracts.base import Code, Name
 from thidua.errors import RejectError

@@ -2,9 +2,9 @@
 
 import typer
 
-from services.tools.operations import log_commands
-from services.tools.operations.log_commands import exit_on_error
-from services.tools.operations.replace_door_key import replace_door_key
+from services.tools.operations.log import log_commands
+from services.tools.operations.log.log_commands import exit_on_error
+from services.tools.operations.log.replace_door_key import replace_door_key
 from services.tools.setup.access_command import access
 from services.tools.setup.commands import invite, set_up
 from thidua._language import both

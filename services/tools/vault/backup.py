@@ -16,7 +16,7 @@ from services.tools.backup.manifest import (
     check_files,
     read_keys_manifest,
 )
-from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
+from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault.store import Erasure, Vault
 from thidua._language import both, concat
 from thidua.cli._help import command_help

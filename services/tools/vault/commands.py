@@ -14,10 +14,10 @@ from pydantic import ValidationError
 
 from services.door.recent_events import RecentEventCache
 from services.door.registry_cache import RegistryCache
-from services.tools.operations.partition import configured_names
-from services.tools.operations.provision import write_private_file
-from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
-from services.tools.operations.root_key import ROOT_KEY_FILE, require_root_key
+from services.tools.operations.keys.root_key import ROOT_KEY_FILE, require_root_key
+from services.tools.operations.provisioning.private_files import write_private_file
+from services.tools.operations.stores.partition import configured_names
+from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
 from thidua._language import both, concat

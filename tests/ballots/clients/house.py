@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
 from services.archive.store import Archive
-from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.archive.store import SealedLog
-from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
 from tests.ballots.clients.house import UNTIL

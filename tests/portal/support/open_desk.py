@@ -20,7 +20,11 @@ from services.portal.core.ledger.ledger import Ledger, LiveLedger
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.database import open_engine
-from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
+from services.tools.operations.founding.new_log import (
+    CHECKPOINT_KEY,
+    load_or_create_key,
+    plan_new_log,
+)
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor

@@ -14,7 +14,7 @@ from typer.testing import CliRunner
 
 from services.tools.backup.commands import backup
 from services.tools.backup.restore import restore
-from services.tools.operations.init import CHECKPOINT_KEY, RECORD
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
 from services.tools.runtime.processes import System
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import Sandbox

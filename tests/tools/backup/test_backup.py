@@ -47,11 +47,11 @@ from services.tools.backup.manifest import (
     read_manifest,
     size_and_sha256,
 )
-from services.tools.operations.backup_marker import FILE as MARKER
-from services.tools.operations.health import PROCESSES
-from services.tools.operations.init import RECORD
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.health.assessment import PROCESSES
+from services.tools.operations.health.backup_marker import FILE as MARKER
+from services.tools.operations.recovery.trim_log import count_backed_up_entries
 from services.tools.operations.status import status
-from services.tools.operations.trim_log import count_backed_up_entries
 from tests.support.clock import real_now
 from tests.support.languages import assert_only
 from tests.tools.backup.houses import own_redis, restored

@@ -19,7 +19,7 @@ from services.tools.backup.checking import verify_backup
 from services.tools.backup.commit_point_commands import app as commit_point_commands
 from services.tools.backup.committed_restore import without_logged_events
 from services.tools.backup.redis_state import PendingEvent
-from services.tools.operations.log_commands import app as log_commands
+from services.tools.operations.log.log_commands import app as log_commands
 from services.tools.scenarios.sandbox import sandbox
 from tests.door.evidence.files import pdf
 from tests.system.three_units import says, until

@@ -15,7 +15,8 @@ from typer.testing import CliRunner
 
 from services.reporting.database import create_bookkeeping_tables, open_engine
 from services.tools.backup.discarding import StillRunningError, discard
-from services.tools.operations.init import RECORD, init
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.init import init
 from thidua.log import Names
 from thidua.service._commit_point import Batch, CommitPoint
 

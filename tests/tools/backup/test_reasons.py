@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.tools.operations.log_commands import app
+from services.tools.operations.log.log_commands import app
 from tests.tools.backup.houses import RESTORE, RUN
 
 if TYPE_CHECKING:

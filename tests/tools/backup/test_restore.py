@@ -18,7 +18,7 @@ from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
 from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
 from services.tools.backup.newer_backups import describe_newer_backup
-from services.tools.operations.init import SIGNING_SERVICES
+from services.tools.operations.founding.new_log import SIGNING_SERVICES
 from services.tools.scenarios.sandbox import JUDGES
 from tests.system.three_units import says
 from tests.tools.backup.houses import (

@@ -26,9 +26,9 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_status import report_backups
 from services.tools.caretaker.backup_tasks import back_up_change, back_up_log
-from services.tools.operations.backup_marker import FILE, read_marker
-from services.tools.operations.log_commands import VERIFICATION_ERRORS
-from services.tools.operations.provision import render_redis_acl
+from services.tools.operations.health.backup_marker import FILE, read_marker
+from services.tools.operations.log.log_commands import VERIFICATION_ERRORS
+from services.tools.operations.provisioning.redis_users import render_redis_acl
 from tests.support.clock import real_now
 from tests.tools.backup.houses import restored
 from thidua.log import Names

@@ -10,7 +10,7 @@ from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_status import report_backups
-from services.tools.operations.key_digests import key_digests
+from services.tools.operations.provisioning.key_digests import key_digests
 from thidua.clock import LOCAL
 
 

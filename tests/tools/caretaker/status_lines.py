@@ -1,6 +1,10 @@
 """The lines that ``thidua status`` prints about a simulated machine's backups."""
 
-from services.tools.operations.health import CaretakerStatus, HealthSnapshot, assess_health
+from services.tools.operations.health.assessment import (
+    CaretakerStatus,
+    HealthSnapshot,
+    assess_health,
+)
 from services.tools.operations.status import CARETAKER_STATUS, format_report
 from thidua._language import Language, in_language
 

@@ -9,7 +9,7 @@ from services.notifications.webhook import WebhookError
 from services.tools.caretaker.alert_channels import Recipient
 from services.tools.caretaker.alert_settings import AlertFile
 from services.tools.caretaker.alerter import STATE_FILE, Alerter
-from services.tools.operations.problems import Problem
+from services.tools.operations.health.problems import Problem
 
 REDIS = Problem("redis", "Redis does not answer")
 UNITS = Problem("halted", "units has halted", "units")

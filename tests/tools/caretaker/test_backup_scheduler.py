@@ -22,7 +22,7 @@ from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_rules import assess_backups
 from services.tools.caretaker.backup_state import Schedule, TaskState
 from services.tools.caretaker.backup_tasks import VaultMissingError, back_up_vault
-from services.tools.operations.key_digests import key_digests
+from services.tools.operations.provisioning.key_digests import key_digests
 from services.tools.operations.suggestions import FOLDER, PLACE
 from services.tools.vault.backup import read_vault_backup
 from services.tools.vault.store import Vault

@@ -11,7 +11,7 @@ from structlog.testing import capture_logs
 
 from services.tools.caretaker import app, task_process
 from services.tools.caretaker.backup_scheduler import BackupScheduler
-from services.tools.operations.health import CARETAKER, assess_health
+from services.tools.operations.health.assessment import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
 from tests.tools.caretaker.scripted_task import TASK
 from thidua.service import _background

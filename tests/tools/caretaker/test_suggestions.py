@@ -10,8 +10,8 @@ import pytest
 
 from services.tools.caretaker import alert_message, backup_rules
 from services.tools.caretaker.alert_rules import Alert, Incident
-from services.tools.operations import health, problems
-from services.tools.operations.health import HealthSnapshot, assess_health
+from services.tools.operations.health import assessment, problems
+from services.tools.operations.health.assessment import HealthSnapshot, assess_health
 from services.tools.operations.status import create_poller
 from services.tools.operations.suggestions import Installation, Suggestion
 
@@ -20,7 +20,7 @@ SERVE = Installation(data="/srv/sổ thi đua")
 ADMIN = "thidua admin --data '/srv/sổ thi đua'"
 
 
-@pytest.mark.parametrize("module", [health, problems, backup_rules, alert_message])
+@pytest.mark.parametrize("module", [assessment, problems, backup_rules, alert_message])
 def test_no_message_spells_out_a_command(module):
     nodes = list(ast.walk(ast.parse(inspect.getsource(module))))
     docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from services.access.mode import read_mode, store_mode
-from services.tools.operations.damage import DamagedDataError, NoIntactCopyError
-from services.tools.operations.init import plan_new_log, write_genesis_record
+from services.tools.operations.founding.new_log import plan_new_log, write_genesis_record
+from services.tools.operations.health.damage import DamagedDataError, NoIntactCopyError
 from services.tools.repair.configuration import check_secrets
 from services.tools.repair.start import check_files
 from services.tools.repair.stores import Stores, read_or_empty

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 import redis
 
-from services.tools.operations.damage import DamagedDataError
+from services.tools.operations.health.damage import DamagedDataError
 from tests.tools.repair.redis_start import SCRIPT, start_container, start_served
 from tests.tools.serve.damage import HARMS, harm
 from thidua.service.embedded_redis import RedisServer

@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 import redis
 
-from services.tools.operations.damage import DamagedDataError
+from services.tools.operations.health.damage import DamagedDataError
 from services.tools.repair.redis_files import check_redis_files
 from services.tools.repair.stores import Stores
 from tests.tools.repair.redis_start import SCRIPT, start_container, start_served

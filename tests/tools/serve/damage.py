@@ -18,7 +18,7 @@ import httpx
 from typer.testing import CliRunner
 
 from services.reporting.database import sqlite_url
-from services.tools.operations.damage import damage_warnings
+from services.tools.operations.health.damage import damage_warnings
 from services.tools.operations.suggestions import Installation
 from services.tools.vault.store import Vault
 from tests.audit.persons import row

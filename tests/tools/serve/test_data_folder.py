@@ -9,8 +9,8 @@ import pytest
 import redis
 
 from services.door.evidence.settings import EvidenceStoreSettings
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import LogLostError, NotASandboxError
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import LogLostError, NotASandboxError
 from services.tools.serve.children import kill_orphans, spawn
 from services.tools.serve.data_folder import DataFolder, FolderError
 from services.tools.serve.genesis import IdentityChangedError, ensure_log

@@ -17,7 +17,7 @@ from typer.testing import CliRunner
 
 from services.archive.check_results import read_checks
 from services.archive.integrity import read_integrity_problems
-from services.tools.operations.init import write_genesis_record
+from services.tools.operations.founding.new_log import write_genesis_record
 from services.tools.setup.link import InvitationLink
 from tests.audit.clock_ahead import ClockAhead
 from tests.door.evidence.signed_files import ROOT, revocation_list, signed

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 from urllib.parse import quote
 
-from services.tools.operations.init import load_or_create_key
+from services.tools.operations.founding.new_log import load_or_create_key
 from thidua.errors import MalformedError
 from thidua.operating_system import sync_folder
 from thidua.signing import Algorithm, SigningKey

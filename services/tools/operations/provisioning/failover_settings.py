@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.operations.init import RECORD
-from services.tools.operations.provision import FOUNDING
-from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.provisioning.secret_mounts import COMMIT_POINT_FILE
+from services.tools.operations.provisioning.secrets_folder import FOUNDING
 from thidua._language import both
 from thidua.errors import RejectError, SettingsError
 from thidua.service._bucket import BucketAddress
@@ -14,8 +14,8 @@ from thidua.service._bucket import BucketAddress
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.tools.operations.replication import Hosts
-    from services.tools.operations.store_address import StoreAddress
+    from services.tools.operations.provisioning.replication import Hosts
+    from services.tools.operations.stores.store_address import StoreAddress
 
 
 class HostsNotReadyError(RejectError):

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
 from thidua._language import both, concat
 from thidua._release import development_warning
 from thidua.cli._help import command_help

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.archive.gatekeeper import compare_log_with_archive
-from services.tools.operations.restore_log import final_checkpoint
+from services.tools.operations.recovery.restore_log import final_checkpoint
 from thidua._language import both, message_of
 from thidua._ownership import copy_owner
 from thidua.audit.authentic import Authenticity

@@ -5,7 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from services.tools.operations.provision import new_password, password_digest, write_private_file
+from services.tools.operations.provisioning.private_files import (
+    new_password,
+    password_digest,
+    write_private_file,
+)
 from thidua.service.embedded_redis import LOOPBACK, RedisServer
 
 

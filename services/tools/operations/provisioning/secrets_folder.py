@@ -7,49 +7,59 @@ access list is regenerated from the existing passwords, so that a new release's 
 
 from __future__ import annotations
 
-import hashlib
 import os
-import re
-import secrets
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
 from services.access.mode import ACCESS_FILE, Mode, ModeDecision, decide_mode, read_mode, store_mode
-from services.archive.subscribers import SUBSCRIBER
-from services.tools.operations.founding_record import (
+from services.tools.operations.founding.founding_record import (
     GenesisRecord,
     generate_log_name,
     has_example_domain,
 )
-from services.tools.operations.init import (
+from services.tools.operations.founding.new_log import (
     CHECKPOINT_KEY,
     POLICY_FILE,
     RECORD,
     SIGNING_SERVICES,
     load_or_create_key,
 )
-from services.tools.operations.key_digests import key_digests
-from services.tools.operations.replication import (
+from services.tools.operations.provisioning.key_digests import key_digests
+from services.tools.operations.provisioning.postgres_roles import create_roles_sql
+from services.tools.operations.provisioning.private_files import (
+    PRIVATE,
+    new_password,
+    write_private_file,
+)
+from services.tools.operations.provisioning.redis_users import (
+    ROLES,
+    parse_acl_publishers,
+    parse_acl_subscribers,
+    render_redis_acl,
+)
+from services.tools.operations.provisioning.replication import (
     DISCOVERY_USER,
     Hosts,
     derive_passwords,
     render_replication_users,
     render_server_files,
 )
-from services.tools.operations.secret_mounts import (
+from services.tools.operations.provisioning.secret_mounts import (
     COMMIT_POINT_FILE,
     EVIDENCE_KEY_FILES,
     MOUNTS,
     ORIGIN_FILE,
     link_mounts,
 )
-from services.tools.operations.store_address import StoreAddress, postgres_address, redis_address
+from services.tools.operations.stores.store_address import (
+    StoreAddress,
+    postgres_address,
+    redis_address,
+)
 from thidua._language import both, concat
-from thidua.contracts import SERVICES
 from thidua.errors import RejectError
-from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey
 
 if TYPE_CHECKING:
@@ -59,7 +69,6 @@ APPLICATION_UID: Final = 10001
 """The user id of the services in their containers."""
 STORE_UID: Final = 999
 """The user id of Redis and PostgreSQL in their containers."""
-PRIVATE: Final = 0o600
 READABLE: Final = 0o644
 FOUNDING: Final = "founding"
 ACCESS_LIST: Final = "redis_users.acl"
@@ -93,161 +102,6 @@ ALERTS: Final = (
 NOTIFICATION_ROOTS: Final = (
     "# Certificates (PEM) of private CAs used to verify the mail server and webhook receivers.\n"
 )
-
-CONNECT: Final = "+ping +hello +auth +info +time +client|setinfo +client|setname +client|id"
-READ_COMMANDS: Final = (
-    "+get +getrange +hget +hmget +hgetall +exists +hexists +xread +xrange +xrevrange +xinfo|stream"
-)
-
-Grants = tuple[tuple[str, tuple[str, ...]], ...]
-"""Pairs of Redis commands and the keys they may access; all keys of one script must be in a single pair."""
-
-
-def redis_write_permissions(role: str) -> Grants:
-    """Return a role's write permissions in Redis; every role may read all of the log's keys."""
-    n = Names()
-    match role:
-        case "init":
-            return (
-                ("+eval +evalsha", (n.log, n.open, n.heads, n.chains, n.offsets, n.meta)),
-                ("+xadd", (n.log,)),
-                ("+hset", (n.heads, n.chains, n.ids("*"), n.meta)),
-                ("+set", (n.open,)),
-            )
-        case "door":
-            return (
-                ("+eval +evalsha", (n.open, n.clock, n.offsets)),
-                ("+hset +hincrby", (n.clock, n.offsets)),
-                ("+xadd", (n.inbox("*"), n.receipts("*"))),
-                ("+xtrim +xdel +memory|usage", (n.incoming("*"),)),
-                ("+eval +evalsha", (n.placed,)),
-                ("+set", (n.placed,)),
-                ("+hset", (n.places("*"),)),
-                ("+xadd", (n.entries("*"),)),
-                ("+eval +evalsha +set +del", (n.draft("*", "*"),)),
-                ("+wait", ()),
-            )
-        case "projector":
-            return (("+hset", (n.followed,)),)
-        case "archive":
-            return (
-                ("+hset", (n.followed,)),
-                ("+set", (n.open,)),
-                ("+xtrim", (n.log,)),
-                ("+xadd +xtrim +xdel", (n.events("*"),)),
-                ("+acl|users +multi +exec", ()),
-            )
-        case "notifications":
-            return subscriber_grants(role)
-        case "caretaker":
-            return (("+set", (n.backup,)), ("+scan +multi +exec", ()))
-        case "vault":
-            return (("+hdel", (n.said,)),)
-        case _:
-            own = n.inbox(role)
-            named = (n.log, n.open, n.heads, n.chains, n.offsets, own, n.answers, n.said, n.clock)
-            written = (n.heads, n.chains, n.ids("*"), n.offsets, n.said, n.clock, n.meta)
-            return (
-                ("+eval +evalsha", named),
-                ("+xadd", (n.log, own, n.answers, n.receipts("*"))),
-                ("+xtrim", (own,)),
-                ("+hset", (*written, n.followed, n.traces, n.indexed, n.closed(f"{role}/*"))),
-                ("+append", (n.under("*"), n.links("*"))),
-                ("+eval +evalsha", (n.indexed,)),
-                ("+hincrby", (n.offsets,)),
-            )
-
-
-PUBLISHER: Final = "publisher-"
-"""The prefix of a publisher's Redis user name, which is followed by the publisher's code."""
-PUBLISHING: Final = "+ping +hello +auth +xadd +xread +xrange +xrevrange"
-_PUBLISHER_LINE: Final = re.compile(
-    rf"^user {PUBLISHER}(\S+) on .*?#([0-9a-f]{{64}})", re.MULTILINE
-)
-
-
-def publisher_acl_rule(publisher: str, digest: str) -> str:
-    """
-    Return the Redis ACL rule for a publisher, which may only append to its own stream and read its own receipts.
-
-    The argument *digest* is the SHA-256 of the publisher's password. The rule uses separate key patterns for
-    reading (``%R~``) and writing (``%W~``), so the publisher can neither read its stream nor append to its
-    receipts.
-    """
-    keys = f"%W~{Names().incoming(publisher)} %R~{Names().receipts(publisher)}"
-    return f"on #{digest} resetchannels -@all {PUBLISHING} {keys}"
-
-
-SUBSCRIBING: Final = "+ping +hello +auth +client|setinfo +client|setname"
-_SUBSCRIBER_LINE: Final = re.compile(
-    rf"^user {SUBSCRIBER}(\S+) on .*?#([0-9a-f]{{64}})", re.MULTILINE
-)
-
-
-def subscriber_grants(subscriber: str) -> Grants:
-    """Return the Redis ACL permissions that let a subscriber read one stream with consumer groups, but not change its entries."""
-    commands = "+xreadgroup +xack +xautoclaim +xclaim +xpending +xgroup|create +xinfo|groups"
-    return ((commands, (Names().events(subscriber),)),)
-
-
-def subscriber_acl_rule(subscriber: str, digest: str) -> str:
-    """Return the Redis ACL rule for a subscriber. *digest* is the SHA-256 of its password."""
-    [(commands, [key])] = subscriber_grants(subscriber)
-    return f"on #{digest} resetchannels -@all {SUBSCRIBING} {commands} +xread +xrange ~{key}"
-
-
-def parse_acl_subscribers(access: str) -> dict[str, str]:
-    """Return the subscribers listed in an ACL file, with the SHA-256 of each password."""
-    return dict(_SUBSCRIBER_LINE.findall(access))
-
-
-ROLES: Final = (
-    "init",
-    "door",
-    *SERVICES,
-    "projector",
-    "archive",
-    "notifications",
-    "caretaker",
-    "vault",
-)
-
-
-def parse_acl_publishers(access: str) -> dict[str, str]:
-    """Return the publishers listed in an ACL file, with the SHA-256 of each password."""
-    return dict(_PUBLISHER_LINE.findall(access))
-
-
-def render_redis_acl(
-    passwords: dict[str, str],
-    operator: str,
-    publishers: dict[str, str],
-    subscribers: dict[str, str] | None = None,
-) -> str:
-    """
-    Return the Redis ACL file: a user for each role, publisher and subscriber, for health checks and for the operator.
-
-    *publishers* and *subscribers* map each name to its password digest, since only its owner has the password.
-    """
-    lines = [
-        # If the default user is only switched off, Redis 8.0 drops every script when it loads its data file.
-        "user default off resetpass ~* &* +@all",
-        "user health on nopass resetkeys resetchannels -@all +ping",
-        f"user operator on #{password_digest(operator)} ~* &* +@all",
-    ]
-    for role, password in passwords.items():
-        changes = " ".join(
-            f"({commands} {' '.join(f'~{key}' for key in keys)})"
-            for commands, keys in redis_write_permissions(role)
-        )
-        readable_keys = f"%R~{Names().prefix}*"
-        head = f"user {role} on #{password_digest(password)} resetchannels -@all"
-        lines.append(f"{head} {CONNECT} {READ_COMMANDS} {readable_keys} {changes}")
-    for publisher, digest in sorted(publishers.items()):
-        lines.append(f"user {PUBLISHER}{publisher} {publisher_acl_rule(publisher, digest)}")
-    for subscriber, digest in sorted((subscribers or {}).items()):
-        lines.append(f"user {SUBSCRIBER}{subscriber} {subscriber_acl_rule(subscriber, digest)}")
-    return "\n".join(lines) + "\n"
 
 
 class LogNameMismatchError(RejectError):
@@ -369,7 +223,7 @@ class SecretsFolder:
             role: self._role_password(name, self.postgres, role)
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
-        self._write_if_changed("postgres_roles.sql", STORE_UID, _create_roles_sql(passwords))
+        self._write_if_changed("postgres_roles.sql", STORE_UID, create_roles_sql(passwords))
         self._write_if_changed("key_digests", APPLICATION_UID, key_digests(self.folder / FOUNDING))
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
@@ -501,48 +355,3 @@ def prepare_application_folder(folder: Path) -> None:
         if folder.stat().st_uid == os.geteuid():
             folder.chmod(0o700)
         os.chown(folder, APPLICATION_UID, APPLICATION_UID)
-
-
-def write_private_file(path: Path, content: str) -> None:
-    """Write a file that only its owner can read, keeping the inode of an existing file."""
-    # Write in place: a running container's bind mount would not see a replacement file.
-    flags = os.O_WRONLY | os.O_CREAT | os.O_TRUNC
-    with os.fdopen(os.open(path, flags, PRIVATE), "w", encoding="utf-8") as file:
-        file.write(content)
-
-
-def new_password() -> str:
-    """Return a random 256-bit password."""
-    return secrets.token_hex(32)
-
-
-def password_digest(password: str) -> str:
-    """Return the password's SHA-256, the form in which Redis stores it."""
-    return hashlib.sha256(password.encode()).hexdigest()
-
-
-def _create_roles_sql(passwords: dict[str, str]) -> str:
-    """Return idempotent SQL that creates the unprivileged database roles for owning and for querying the read models."""
-    statements = "".join(
-        _ROLE.replace("@role@", role).replace("@password@", password)
-        for role, password in passwords.items()
-    )
-    return statements + _DATABASE
-
-
-_ROLE: Final = r"""
-SELECT 'CREATE ROLE @role@ LOGIN' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '@role@')\gexec
-ALTER ROLE @role@ PASSWORD '@password@';
-"""
-_DATABASE: Final = r"""
--- Only a superuser or a member of a role may create a database for it.
-SELECT 'GRANT reporting TO CURRENT_USER' WHERE NOT pg_has_role('reporting', 'USAGE')\gexec
--- The locale of a server with another encoding may not allow UTF8.
-SELECT 'CREATE DATABASE thidua OWNER reporting TEMPLATE template0 ENCODING UTF8'
-  || CASE pg_encoding_to_char(encoding) WHEN 'UTF8' THEN '' ELSE ' LOCALE "C"' END
-  FROM pg_database
-  WHERE datname = 'template0' AND NOT EXISTS (SELECT FROM pg_database WHERE datname = 'thidua')\gexec
-\connect thidua
-GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader;
-ALTER DEFAULT PRIVILEGES FOR ROLE reporting IN SCHEMA public GRANT SELECT ON TABLES TO reader;
-"""

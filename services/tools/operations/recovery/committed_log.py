@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from pathlib import Path
 
-    from services.tools.operations.restore_log import LogToRestore
+    from services.tools.operations.recovery.restore_log import LogToRestore
     from thidua.log.redis_log import RedisLog
 
 

@@ -8,8 +8,8 @@ from typing import Annotated
 
 import typer
 
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import POLICY_FILE
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import POLICY_FILE
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.errors import ThiduaError

@@ -7,7 +7,7 @@ from typing import Final
 
 from pydantic import BaseModel, ConfigDict, InstanceOf
 
-from services.tools.operations.backup_marker import BackupMarker
+from services.tools.operations.health.backup_marker import BackupMarker
 
 STATE_UNKNOWN: Final = "backup-state"
 """The key of the problem that the backup folder cannot be read, so that nothing is known about the backups."""

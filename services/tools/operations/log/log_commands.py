@@ -17,20 +17,19 @@ from sqlalchemy.exc import OperationalError, ProgrammingError
 
 from services.archive.store import SealedLog
 from services.archive.trimming import NotTrimmedError, trim_log_to
-from services.tools.operations.authority_keys import authority_keys
-from services.tools.operations.clear_alarm import clear_archive_alarm
-from services.tools.operations.committed_log import (
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.founding.policy_file import show_policy
+from services.tools.operations.log.authority_keys import authority_keys
+from services.tools.operations.log.correct_clock import correct_clock
+from services.tools.operations.log.judge_version import judge_version
+from services.tools.operations.recovery.clear_alarm import clear_archive_alarm
+from services.tools.operations.recovery.committed_log import (
     configured_commit_point,
     fill_redis,
     read_committed_entries,
 )
-from services.tools.operations.correct_clock import correct_clock
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import RECORD
-from services.tools.operations.judge_version import judge_version
-from services.tools.operations.policy_file import show_policy
-from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
-from services.tools.operations.restore_log import (
+from services.tools.operations.recovery.restore_log import (
     LogToRestore,
     NotRestoredError,
     inspect_redis,
@@ -38,7 +37,8 @@ from services.tools.operations.restore_log import (
     validate_reason,
     verify_for_restore,
 )
-from services.tools.operations.trim_log import verify_and_get_trim_limits
+from services.tools.operations.recovery.trim_log import verify_and_get_trim_limits
+from services.tools.operations.stores.redis_connection import ANSWER_SECONDS, describe_store_error
 from thidua._language import Message, both, concat
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError

@@ -6,7 +6,7 @@ from typing import Final
 
 import httpx
 
-from services.tools.operations.problems import Problem
+from services.tools.operations.health.problems import Problem
 from thidua._language import both
 
 SHOW_LINK: Final = "deploy/admin compose logs init"

@@ -13,16 +13,16 @@ from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final, Literal
 
 from services.access.mode import Mode
-from services.tools.operations.backup_marker import BackupMarker
-from services.tools.operations.backup_report import (
+from services.tools.operations.health.backup_marker import BackupMarker
+from services.tools.operations.health.backup_report import (
     STATE_UNKNOWN,
     BackupReport,
     ExtraBackups,
     Uncopied,
 )
-from services.tools.operations.key_changes import recent_key_changes
-from services.tools.operations.problems import Kind, Problem
-from services.tools.operations.readiness_words import with_vietnamese
+from services.tools.operations.health.key_changes import recent_key_changes
+from services.tools.operations.health.problems import Kind, Problem
+from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import Language, both, concat, fill, in_language, join
 from thidua.service._optional_settings import FEATURES

@@ -9,7 +9,7 @@ import re
 from typing import TYPE_CHECKING, Final
 from urllib.parse import quote, unquote
 
-from services.tools.operations.secret_mounts import COMMIT_POINT_FILE, ORIGIN_FILE
+from services.tools.operations.provisioning.secret_mounts import COMMIT_POINT_FILE, ORIGIN_FILE
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

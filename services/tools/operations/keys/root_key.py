@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
-from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat
 from thidua._network import Transport

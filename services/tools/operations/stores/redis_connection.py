@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from redis.exceptions import RedisError
 
-from services.tools.operations.partition import configured_names
+from services.tools.operations.stores.partition import configured_names
 from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
 from thidua.log.redis_log import RedisLog

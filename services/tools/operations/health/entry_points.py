@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from cryptography.x509 import SubjectAlternativeName, load_der_x509_certificate
 
-from services.tools.operations.health import EntryPointStatus
+from services.tools.operations.health.assessment import EntryPointStatus
 from thidua.clock import WallClock
 
 if TYPE_CHECKING:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.problems import Problem
+from services.tools.operations.health.problems import Problem
 from thidua._language import both, fill
 from thidua.clock import LOCAL
 
 if TYPE_CHECKING:
-    from services.tools.operations.health import HealthSnapshot
+    from services.tools.operations.health.assessment import HealthSnapshot
 
 RECENT: Final = timedelta(days=7)
 _METRIC: Final = "thidua_authority_key_change_timestamp_seconds"

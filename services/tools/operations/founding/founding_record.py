@@ -12,7 +12,7 @@ import secrets
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.init import CHECKPOINT_KEY, RECORD
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
 from thidua._language import both, concat, english
 from thidua._os_errors import os_reason
 from thidua.errors import RejectError

@@ -18,8 +18,8 @@ from pydantic import TypeAdapter, ValidationError
 from services.archive.restores import Restore
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.tools.operations.door_key_files import public_key_in
-from services.tools.operations.rebuild_redis import RedisBookkeeping
+from services.tools.operations.keys.door_key_files import public_key_in
+from services.tools.operations.recovery.rebuild_redis import RedisBookkeeping
 from services.units.domain import JUDGE as UNITS
 from thidua._language import both, concat, english
 from thidua.audit.rejudging import Rejudging

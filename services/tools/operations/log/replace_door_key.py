@@ -20,12 +20,12 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_der_public_key
 
-from services.tools.operations.door_key_files import DoorKeyFiles, public_key_in
-from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.judge_version import UNITS
-from services.tools.operations.log_commands import HOME, Home, RedisUrl, run_with_log
-from services.tools.operations.restore_log import LogToRestore, verify_for_restore
-from services.tools.operations.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.keys.door_key_files import DoorKeyFiles, public_key_in
+from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.log.judge_version import UNITS
+from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, run_with_log
+from services.tools.operations.recovery.restore_log import LogToRestore, verify_for_restore
 from services.tools.operations.suggestions import Installation, Suggestion
 from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help

@@ -1,0 +1,1 @@
+"""What the status, the alerts and the support bundle know about an installation's health."""

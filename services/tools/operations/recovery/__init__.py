@@ -1,0 +1,1 @@
+"""Restoring the log into Redis, trimming it, and clearing the archive's alarm."""

@@ -1,0 +1,1 @@
+"""How commands find Redis and PostgreSQL, and connect to them."""
