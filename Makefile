@@ -33,7 +33,7 @@ LONG_TESTS := tests/released/test_data.py tests/rules tests/publishers tests/aud
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }
 
-.PHONY: help demo run test test-all test-search test-system test-browser test-long test-failover test-containers test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
+.PHONY: help demo run test test-all test-search test-system test-browser test-long test-failover test-containers test-deploy check check-scripts fix coverage golden judge-version bench papers wheels lock up status down clean
 
 help:
 	@echo "make demo             play the example year and serve it on http://127.0.0.1:8080"
@@ -60,6 +60,7 @@ help:
 	@echo "make bench            benchmarks (ARGS=--short; docs/performance.md lists the other options)"
 	@echo
 	@echo "make golden           regenerate AsyncAPI, OpenAPI, schemas, reference pages and type stubs"
+	@echo "make judge-version    open the next judge version, unless one is open"
 	@echo "make papers           write the example year's Word and Excel documents into papers/"
 	@echo "make wheels           build both packages into dist/"
 	@echo "make lock             regenerate requirements/*.lock from requirements/*.in"
@@ -199,6 +200,11 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.door.openapi_document
 	@$(BIN)/python -m tests.audit.known_entries
 	@node shared/verifiers/build.mjs
+
+# A second make, because a new version number in pyproject.toml must first be installed.
+judge-version: $(STAMP)
+	@$(BIN)/python -m tests.released.judge_version
+	@$(MAKE) golden
 
 papers: $(STAMP)
 	@$(BIN)/python -m tests.support.papers $(ARGS)

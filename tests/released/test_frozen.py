@@ -9,6 +9,7 @@ import pytest
 
 from services.reporting import releases as listing
 from tests.released.frozen import REPOSITORY, as_of_today, current_version, listed_name
+from tests.released.judge_version import COMMAND
 from tests.released.opened import FROZEN
 from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.tlog.prints import releases
@@ -17,7 +18,7 @@ from thidua.tlog.prints import releases
 @pytest.mark.parametrize("name", FROZEN)
 def test_a_release_keeps_its_event_types_its_changes_and_its_read_models(name: str) -> None:
     assert as_of_today(name, FROZEN[name]["judge"]) == FROZEN[name], (
-        f"{name} is released: put the change into the next version (tests/released/README.md)"
+        f"{name} is released: put the change into the open judge version, which {COMMAND} opens"
     )
 
 
@@ -32,8 +33,18 @@ def test_every_release_is_frozen() -> None:
 def test_only_a_development_version_has_an_open_judge_version() -> None:
     last_released = max(release["judge"] for release in FROZEN.values())
     is_development = ".dev" in current_version()
-    assert last_released <= NEWEST <= last_released + is_development
+    assert last_released <= NEWEST <= last_released + is_development, f"run {COMMAND}"
     assert CHANGES[last_released]
+
+
+def test_the_changelog_states_each_releases_judge_version() -> None:
+    changelog = (REPOSITORY / "CHANGELOG.md").read_text(encoding="utf-8")
+    stated = re.findall(r"^## (\S+) .*\n\nJudge version (\d+)\.", changelog, re.MULTILINE)
+    expected = {name: release["judge"] for name, release in FROZEN.items()}
+    expected[current_version().partition(".dev")[0]] = NEWEST
+    assert {name: int(judge) for name, judge in stated} == expected, (
+        f'begin each entry with "Judge version N."; {COMMAND} writes that of a new version'
+    )
 
 
 def test_make_golden_never_rewrites_the_read_models_of_a_release(

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.released.judge_version import COMMAND
 from tests.rules.mistakes.years import EXTENDED, PLAYED_FROM_EXAMPLE, year_named
 from tests.shared.contracts.schemas import GOLDEN
 from thidua.contracts import CONTRACTS, SERVICES, EventData, event_of
@@ -64,6 +65,8 @@ def lacks_of(kind):
         yield f"{kind.__module__}: a remedy in _about, unless the service generates the event"
     if f"`{kind.word()}`" not in (ROOT / "services" / service / "README.md").read_text("utf-8"):
         yield f"services/{service}/README.md: run make golden, or add a generated event to Emits"
+    if kind.SINCE > NEWEST:
+        yield f"judge version {kind.SINCE}: run {COMMAND}"
     if kind.SINCE == NEWEST:
         if not any(kind.word() in change.en for change in CHANGES[NEWEST]):
             yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"

@@ -65,4 +65,4 @@ def test_an_unknown_judge_version_is_refused(version):
 
 def test_the_shipped_scenarios_state_the_newest_version():
     stated = {read_scenario(path).setup.judge_version for path in SEED.parent.glob("*.jsonl")}
-    assert stated == {NEWEST}
+    assert stated == {NEWEST}, "run make judge-version"
