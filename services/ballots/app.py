@@ -16,7 +16,7 @@ from thidua.log import EventLog, Names
 from thidua.service._committing_log import open_log
 from thidua.service._deciding_service import DecidingService
 from thidua.service._decoders import InboxBatch, decode_inbox, decode_last_position
-from thidua.service._in_order import BATCHES, OrderedRouter
+from thidua.service._in_order import BATCHES_WITHOUT_GROUP, OrderedRouter
 from thidua.service.stream_reader import new_broker, new_client
 
 
@@ -32,7 +32,8 @@ def add_subscribers(
     log = OrderedRouter(service.log_reader)
 
     @inbox.subscriber(
-        stream=StreamSub(streams.inbox("ballots"), max_records=500, **BATCHES), decoder=decode_inbox
+        stream=StreamSub(streams.inbox("ballots"), max_records=500, **BATCHES_WITHOUT_GROUP),
+        decoder=decode_inbox,
     )
     async def decide_events(batch: InboxBatch) -> None:
         """Record or refuse each event that the door (ingestion) admitted, and append the decisions to the log."""
@@ -40,7 +41,8 @@ def add_subscribers(
         await service.decide_and_append(batch)
 
     @log.subscriber(
-        stream=StreamSub(streams.log, max_records=1, **BATCHES), decoder=decode_last_position
+        stream=StreamSub(streams.log, max_records=1, **BATCHES_WITHOUT_GROUP),
+        decoder=decode_last_position,
     )
     async def follow_log(position: int) -> None:
         """Read what the other services have appended, such as the year's ranking."""

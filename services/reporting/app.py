@@ -22,7 +22,7 @@ from services.reporting.projector_component import ProjectorComponent
 from services.reporting.rebuild import BATCH_SIZE
 from services.reporting.settings import ArchiveReaderSettings
 from thidua.service._decoders import decode_log_entries
-from thidua.service._in_order import BATCHES, OrderedReader, OrderedRouter
+from thidua.service._in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
 from thidua.service.tracing import traced
 
 GATHER_SECONDS: Final = 0.02
@@ -42,7 +42,7 @@ def add_subscriber(
     log = OrderedRouter(reader)
 
     @log.subscriber(
-        stream=StreamSub(redis.names.log, max_records=BATCH_SIZE, **BATCHES),
+        stream=StreamSub(redis.names.log, max_records=BATCH_SIZE, **BATCHES_WITHOUT_GROUP),
         decoder=decode_log_entries,
         title=f"projector:{redis.names.log}",
     )

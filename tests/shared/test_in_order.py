@@ -16,7 +16,7 @@ from thidua.service._decoders import (
     decode_last_position,
     decode_log_entries,
 )
-from thidua.service._in_order import BATCHES, OrderedReader, OrderedRouter
+from thidua.service._in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
 from thidua.service.stream_reader import Follower, new_broker, new_client
 from thidua.testing.waiting import until
 
@@ -47,7 +47,9 @@ async def subscribed(redis_url, decoder, kind):
     reader = OrderedReader(lambda: "0-0")
     router = OrderedRouter(reader)
 
-    @router.subscriber(stream=StreamSub(STREAM, max_records=10, **BATCHES), decoder=decoder)
+    @router.subscriber(
+        stream=StreamSub(STREAM, max_records=10, **BATCHES_WITHOUT_GROUP), decoder=decoder
+    )
     async def handle(batch: kind) -> None:
         received.append(batch)
 

@@ -39,12 +39,16 @@ class Context:
         return self.view.registry(self.cycle.frame.subject)
 
     @property
-    def today(self) -> date:
+    def day(self) -> date:
         return local_day(self.rx)
+
+    @property
+    def version(self) -> int:
+        return self.view.version
 
     @cached_property
     def members(self) -> tuple[str, ...]:
-        return pledge_members(self.registry, self.cycle.frame, self.today, self.view.version)
+        return pledge_members(self.registry, self.cycle.frame, self.day, self.version)
 
 
 def pledge_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:

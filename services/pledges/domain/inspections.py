@@ -63,7 +63,7 @@ def decide_inspection_recorded(data: p.InspectionRecorded, context: Context) -> 
     A member of the inspection team must report it, on or after the planned date. It may only concern the
     inspected units.
     """
-    today = context.today
+    today = context.day
     inspection = context.cycle.inspections.get(data.inspection)
     if inspection is None or data.unit not in inspection.plan.members:
         return unknown_reference_refusal(Phrase.INSPECTION_OF_TEAM, data.inspection)
@@ -180,7 +180,7 @@ def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
 
     The report of a fix is due by the shortcoming's deadline.
     """
-    cycle, subject, today = context.cycle, context.cycle.frame.subject, context.today
+    cycle, subject, today = context.cycle, context.cycle.frame.subject, context.day
     for name, inspection in cycle.inspections.items():
         if unit in inspection.plan.members:
             recorded = inspection.record or p.InspectionRecorded(
@@ -210,7 +210,7 @@ def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
 
 def _chair_actions(context: Context) -> Iterator[Offer]:
     """Yield the action that plans the next inspection, prefilled with one member inspecting another."""
-    cycle, members, today = context.cycle, context.members, context.today
+    cycle, members, today = context.cycle, context.members, context.day
     input_fields = frozenset(p.InspectionPlanned.model_fields) - {"inspection"}
     for lead, other in pairwise(members[:2]):
         yield Offer(

@@ -129,7 +129,7 @@ def available_actions(
 def _acting_chair(context: Context) -> str | None:
     frame, view = context.cycle.frame, context.view
     previous_year = view.cycle(frame.before).frame
-    return acting_chair(context.registry, frame, previous_year, context.today, view.version)
+    return acting_chair(context.registry, frame, previous_year, context.day, view.version)
 
 
 def is_cycle_closed(cycle: Cycle) -> bool:

@@ -16,7 +16,6 @@ if TYPE_CHECKING:
 
     from thidua.deciding import Judge
     from thidua.log import EventLog
-    from thidua.service._decoders import InboxBatch
     from thidua.service.app import ServiceSettings
 
 
@@ -28,14 +27,6 @@ class DecidingService(StreamHandlers):
         super().__init__(loop)
         self.inbox_reader = OrderedReader(lambda: loop.offset, gather=GATHER_SECONDS)
         self.log_reader = OrderedReader(lambda: f"{loop.position}-0", only_notifies=True)
-
-    async def decide_and_append(self, batch: InboxBatch) -> None:
-        """Ask the judge about each item, and append the decisions and the events that they cause to the log."""
-        await self._decide_and_append(batch)
-
-    async def catch_up(self, position: int) -> None:
-        """Apply the log to the judge's state, unless that already includes *position*."""
-        await self._catch_up(position)
 
     def create_app(
         self, broker: RedisBroker, routes: Iterable[tuple[str, ASGIApp]] = ()

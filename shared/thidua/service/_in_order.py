@@ -50,7 +50,9 @@ class _StreamOptions(TypedDict):
     polling_interval: int
 
 
-BATCHES: Final = _StreamOptions(batch=True, last_id="0-0", no_ack=True, polling_interval=POLL_MS)
+BATCHES_WITHOUT_GROUP: Final = _StreamOptions(
+    batch=True, last_id="0-0", no_ack=True, polling_interval=POLL_MS
+)
 """The options of a ``StreamSub`` that is read in batches, without a consumer group."""
 
 

@@ -107,9 +107,11 @@ class StreamHandlers:
 
     async def from_inbox(self, entries: list[RawEntry]) -> None:
         """Decide on a batch of inbox entries and append the results to the log."""
-        await self._decide_and_append(InboxBatch.of(entries))
+        # Not through self: a subclass written for an earlier release may have its own method of that name.
+        await StreamHandlers.decide_and_append(self, InboxBatch.of(entries))
 
-    async def _decide_and_append(self, batch: InboxBatch) -> None:
+    async def decide_and_append(self, batch: InboxBatch) -> None:
+        """Ask the judge about each item, and append the decisions and the events that they cause to the log."""
         async with self._lock:
             try:
                 await self.loop.consume(batch.items, batch.traces)
@@ -125,9 +127,11 @@ class StreamHandlers:
         The content of *entries* is ignored, because this service wrote most new entries itself and has
         already applied them.
         """
-        await self._catch_up(last_position(entries))
+        # Not through self, as in from_inbox.
+        await StreamHandlers.catch_up(self, last_position(entries))
 
-    async def _catch_up(self, position: int) -> None:
+    async def catch_up(self, position: int) -> None:
+        """Apply the log to the judge's state, unless that already includes *position*."""
         async with self._lock:
             if position > self.loop.position:
                 await self.loop.catch_up()

@@ -17,7 +17,12 @@ from redis.exceptions import TimeoutError as RedisTimeoutError
 
 from thidua.log._replication import ReplicatedRedis
 from thidua.service._in_order import BACK_OFF as BACK_OFF
-from thidua.service._in_order import BATCHES, OrderedReader, OrderedRouter, raw_entries
+from thidua.service._in_order import (
+    BATCHES_WITHOUT_GROUP,
+    OrderedReader,
+    OrderedRouter,
+    raw_entries,
+)
 from thidua.service._in_order import POLL_MS as POLL_MS
 from thidua.service._in_order import SEVERAL as SEVERAL
 from thidua.service._in_order import TRACEPARENT as TRACEPARENT
@@ -118,7 +123,7 @@ class Follower(OrderedReader):
         router = OrderedRouter(self)
 
         @router.subscriber(
-            stream=StreamSub(stream, max_records=most, **BATCHES),
+            stream=StreamSub(stream, max_records=most, **BATCHES_WITHOUT_GROUP),
             title=f"{who}:{stream}",
             description="Plain stream entries, read in order without a consumer group.",
         )

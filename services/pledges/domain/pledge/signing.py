@@ -153,7 +153,7 @@ def decide_pledge_signed_or_declined(
     Each member answers once. The pledge is concluded when all units that were members at its opening have
     answered. Members may still answer after that, including those that joined later.
     """
-    cycle, opened, version = context.cycle, context.cycle.opened, context.view.version
+    cycle, opened, version = context.cycle, context.cycle.opened, context.version
     if opened is None:
         return Refused(Code.PLEDGE_NOT_OPEN, {"state": Phrase.PLEDGE_NOT_OPENED})
     if version < PLEDGE_SIGNED_LATE_SINCE and (
@@ -165,7 +165,7 @@ def decide_pledge_signed_or_declined(
         return Refused(Code.PLEDGE_TEXT_DIFFERS, facts)
     if data.unit in cycle.responded_units:
         return Refused(Code.SIGNED_ALREADY, {"unit": data.unit})
-    awaited = units_yet_to_sign_or_decline(cycle, context.registry, context.today, version)
+    awaited = units_yet_to_sign_or_decline(cycle, context.registry, context.day, version)
     if cycle.concluded or awaited - {data.unit}:
         return Recorded()
     signs = isinstance(data, p.PledgeSigned)
@@ -201,7 +201,7 @@ def decide_pledge_sent(data: p.PledgeSent, context: Context) -> Judgement:
         return Recorded()
     deadline = _original_deadline(cycle, registry)
     tomorrow = local_day(rx) + timedelta(days=1)
-    waits = context.view.version < INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE or (
+    waits = context.version < INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE or (
         deadline is not None and not deadline.days_late(tomorrow)
     )
     if cycle.opened is None or not (cycle.concluded or (cycle.signed and not waits)):

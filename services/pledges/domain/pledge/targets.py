@@ -76,7 +76,7 @@ def decide_target_revised(data: p.TargetRevisedV2, context: Context) -> Judgemen
 
     Every unit that signed the pledge and is still a member must have been notified.
     """
-    cycle, registry, rx, version = context.cycle, context.registry, context.rx, context.view.version
+    cycle, registry, rx, version = context.cycle, context.registry, context.rx, context.version
     if refusal := check_pledge_in_force(cycle, registry, rx, version):
         return refusal
     if data.target not in cycle.targets:
@@ -99,7 +99,7 @@ def decide_target_result_reported(data: p.TargetResultReportedV2, context: Conte
 
     The unit must have signed the pledge, the target must apply to it, and the date must not be in the future.
     """
-    cycle, rx, version = context.cycle, context.rx, context.view.version
+    cycle, rx, version = context.cycle, context.rx, context.version
     if refusal := check_pledge_in_force(cycle, context.registry, rx, version):
         return refusal
     target = cycle.targets.get(data.target)
@@ -161,7 +161,7 @@ def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
 
 
 def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
-    cycle, today = context.cycle, context.today
+    cycle, today = context.cycle, context.day
     for target in cycle.targets.values():
         result = p.TargetResultReportedV2(
             unit=unit, target=target.target, value=target.value, as_of=today
