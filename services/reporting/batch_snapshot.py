@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NoReturn, cast
 
+from services.reporting.database import Generation
 from services.reporting.snapshot import ReadSnapshot
-from services.reporting.withholding import TextMask
 
 if TYPE_CHECKING:
-    from sqlalchemy import Table
+    from sqlalchemy import Connection, Table
 
     from services.reporting.rows import BufferedRows, Row
+
+
+class _NoConnection:
+    def __getattr__(self, name: str) -> NoReturn:
+        raise TypeError("a handler's query cannot run SQL, which would miss the batch's rows")
 
 
 class BatchSnapshot(ReadSnapshot):
@@ -23,11 +28,10 @@ class BatchSnapshot(ReadSnapshot):
     that it has read.
     """
 
-    def __init__(self, rows: BufferedRows) -> None:
-        self.mask = TextMask()
+    def __init__(self, rows: BufferedRows, position: int) -> None:
+        unwritten = Generation(0, "building", version="", position=position, columns={})
+        super().__init__(cast("Connection", _NoConnection()), unwritten)
         self._rows = rows
-        self._cache = {}
-        self._shared = {}
 
     def has_table(self, table: Table) -> bool:  # noqa: ARG002 - the signature of the base class
         """Return true, because a projector builds this release's tables."""

@@ -1,11 +1,13 @@
-"""The generator of the lists of events in the deciding services' READMEs; ``make golden`` runs it."""
+"""The generator of the lists of events in the READMEs of the four services; ``make golden`` runs it."""
 
 import inspect
+import re
 import textwrap
 from collections import defaultdict
 from importlib import import_module
 from pathlib import Path
 
+from services.reporting.projections import ALL
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts._declared import BY_WORD
 from thidua.contracts.base import DerivedEventData
@@ -59,6 +61,53 @@ It follows the [state that all judges share](../README.md#shared-state), and the
 {_lists(others, lambda kind: f"From {_service(kind)}")}
 
 """
+    return _with_section(service, section)
+
+
+def reporting_readme_text():
+    """Return reporting's README with the table of the projections that handle each event type."""
+    files = _projection_files()
+    rows = "\n".join(
+        f"| `{word}` | {_names(one for one in ALL if _handles(one, kind))} |"
+        for word, kind in sorted(BY_WORD.items())
+    )
+    links = "\n".join(f"[{name}]: {files[name]}" for name in sorted(one.name for one in ALL))
+    section = f"""## Consumes
+
+<!-- make golden writes this section. -->
+
+Every entry of the log, in order. These projections see each entry: {_names(one for one in ALL if one.handlers_for_all)}.
+These also see each refusal: {_names(one for one in ALL if one.handlers_for_refused)}. The others handle an event of these types, or its withdrawal:
+
+| Event | Projections |
+| --- | --- |
+{rows}
+
+{links}
+
+"""
+    return _with_section("reporting", section)
+
+
+def _handles(projection, kind):
+    return kind in {*projection.handlers, *projection.withdrawal_handlers, *projection.adjusters}
+
+
+def _names(projections):
+    return ", ".join(f"[{one.name}]" for one in projections) or "–"
+
+
+def _projection_files():
+    """Return the file that defines each projection, relative to reporting's README."""
+    folder = FOLDER / "reporting"
+    return {
+        name: path.relative_to(folder).as_posix()
+        for path in folder.rglob("*.py")
+        for name in re.findall(r'= Projection\(\s*"([^"]+)"', path.read_text(encoding="utf-8"))
+    }
+
+
+def _with_section(service, section):
     text = (FOLDER / service / "README.md").read_text(encoding="utf-8")
     return text[: text.index("## Consumes")] + section + text[text.index("## Emits") :]
 
@@ -66,3 +115,4 @@ It follows the [state that all judges share](../README.md#shared-state), and the
 if __name__ == "__main__":
     for name in SERVICES:
         (FOLDER / name / "README.md").write_text(readme_text(name), encoding="utf-8")
+    (FOLDER / "reporting" / "README.md").write_text(reporting_readme_text(), encoding="utf-8")

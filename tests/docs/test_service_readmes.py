@@ -10,7 +10,7 @@ import pytest
 from services.__main__ import PORTS
 from services.door.evidence import announcer
 from services.tools.runtime.factories import FACTORIES
-from tests.docs.service_readmes import readme_text
+from tests.docs.service_readmes import readme_text, reporting_readme_text
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.registry import CONTRACTS
 
@@ -53,6 +53,17 @@ def test_a_readme_has_a_row_for_every_derived_event(service: str) -> None:
     # A service also emits a few types that publishers can send, such as withdrawals.
     only_derived = emitted(service) - own_events(service, derived=False)
     assert only_derived == own_events(service, derived=True)
+
+
+def test_reportings_readme_names_the_projections_that_handle_each_event() -> None:
+    assert readme("reporting") == reporting_readme_text(), "run make golden"
+    [row] = re.findall(r"^\| `report-submitted` \|.*", readme("reporting"), re.MULTILINE)
+    assert {"sent-reports", "scores", "cycles"} <= set(re.findall(r"\[(.+?)]", row))
+
+
+def test_the_services_readme_names_every_loose_module() -> None:
+    modules = {path.name for path in (ROOT / "services").glob("*.py")} - {"__init__.py"}
+    assert set(re.findall(r"^\| `(\w+\.py)`", readme("."), re.MULTILINE)) == modules
 
 
 def test_the_doors_readme_lists_the_events_that_it_announces() -> None:

@@ -88,7 +88,7 @@ def _on_ranking_consolidated(
     # Closing again with the same result keeps the version, whose reasons may be others now.
     for old in rows.where(ranking_reasons, **key):
         rows.delete(ranking_reasons, entry.subject, data.version, old["unit"], old["number"])
-    read = BatchSnapshot(rows)
+    read = BatchSnapshot(rows, entry.position)
     reasons = _by_unit(
         *_entered_changes(read, entry.subject), *computed_changes(read, entry.subject)
     )

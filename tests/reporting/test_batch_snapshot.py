@@ -1,0 +1,20 @@
+"""The snapshot with which a handler asks a query."""
+
+import pytest
+
+from services.reporting.batch_snapshot import BatchSnapshot
+from services.reporting.projections.officers.leadership import judge_versions
+from services.reporting.rows import BufferedRows
+
+
+def test_it_has_the_position_of_the_entry_and_no_papers():
+    read = BatchSnapshot(BufferedRows(1, [judge_versions]), 7)
+
+    assert (read.position, read.is_earlier, read.papers) == (7, False, None)
+
+
+def test_a_query_that_needs_sql_is_told_why_it_fails():
+    read = BatchSnapshot(BufferedRows(1, [judge_versions]), 7)
+
+    with pytest.raises(TypeError, match="cannot run SQL"):
+        read.count(judge_versions)
