@@ -12,8 +12,11 @@ from pathlib import Path
 import pytest
 
 from tests.released.judge_version import COMMAND
+from tests.released.opened import FROZEN
 from tests.rules.mistakes.years import EXTENDED, PLAYED_FROM_EXAMPLE, year_named
 from tests.shared.contracts.schemas import GOLDEN
+from tests.snapshots.log import FIRST_JUDGE_VERSION
+from tests.snapshots.steps import read_additions
 from thidua.contracts import CONTRACTS, SERVICES, EventData, event_of
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.remedies import REMEDIES, NoRemedy
@@ -21,6 +24,8 @@ from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.words.events import EVENTS, event_name
 
 ROOT = Path(__file__).parents[2]
+SNAPSHOTS = "tests/snapshots/__snapshots__/test_snapshots"
+LAST_RELEASED = max(release["judge"] for release in FROZEN.values())
 
 
 @cache
@@ -50,6 +55,10 @@ def declared_types():
 def lacks_of(kind):
     """Yield each file that lacks something for an event type, with what that is."""
     service = kind.TYPE.split(".")[1]
+    is_released = any(kind.TYPE in release["types"] for release in FROZEN.values())
+    if not is_released and not LAST_RELEASED < kind.SINCE <= NEWEST:
+        yield f"{kind.__module__}: the open judge version as SINCE; {COMMAND} opens one"
+        return
     if kind.TYPE not in CONTRACTS:
         yield f"shared/thidua/contracts/{service}.py: its export, and its place in the union"
         return
@@ -65,13 +74,22 @@ def lacks_of(kind):
         yield f"{kind.__module__}: a remedy in _about, unless the service generates the event"
     if f"`{kind.word()}`" not in (ROOT / "services" / service / "README.md").read_text("utf-8"):
         yield f"services/{service}/README.md: run make golden, or add a generated event to Emits"
-    if kind.SINCE > NEWEST:
-        yield f"judge version {kind.SINCE}: run {COMMAND}"
+    if f"`{kind.word()}`" not in (ROOT / "services/reporting/README.md").read_text("utf-8"):
+        yield "services/reporting/README.md: run make golden"
+    if kind.SINCE > FIRST_JUDGE_VERSION:
+        yield from snapshot_lacks_of(kind.word())
     if kind.SINCE == NEWEST:
         if not any(kind.word() in change.en for change in CHANGES[NEWEST]):
             yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"
         if f"`{kind.word()}`" not in (ROOT / "docs/rules.md").read_text("utf-8"):
             yield "docs/rules.md: a sentence with the short name in backticks"
+
+
+def snapshot_lacks_of(word):
+    if word not in read_additions():
+        yield f"tests/snapshots/years.yaml: at its end, the step addition: {word} and an event"
+    elif not (ROOT / SNAPSHOTS / f"test_addition[{word}].txt").exists():
+        yield f"{SNAPSHOTS}: run .venv/bin/python -m pytest tests/snapshots --snapshot-update"
 
 
 def fault_in_playing(kind):

@@ -38,13 +38,15 @@ from thidua.tlog.policy import Policy
 
 AUTHORITY = "SYT"
 ORIGIN = "sandbox/snapshots"
-JUDGE_VERSION = 9
-"""Fixed, because a later judge may derive other events, which would move every log position."""
-_TYPES = {
-    kind.word(): kind
-    for kind in (CONTRACTS[name].data for name in sorted(CONTRACTS))
-    if kind.SINCE <= JUDGE_VERSION
-}
+FIRST_JUDGE_VERSION = 9
+"""The version of the years before the additions. A later judge may derive other events, which would move every log position."""
+
+
+@cache
+def _types(judge_version):
+    """Return the newest class of each short name that a judge version knows."""
+    kinds = (CONTRACTS[name].data for name in sorted(CONTRACTS))
+    return {kind.word(): kind for kind in kinds if judge_version >= kind.SINCE}
 
 
 @cache
@@ -62,7 +64,8 @@ class Log:
     corrections that the judge would have recorded there, one of each for an event type.
     """
 
-    def __init__(self, folder, start):
+    def __init__(self, folder, start, judge_version=FIRST_JUDGE_VERSION):
+        self.judge_version = judge_version
         founding = Founding(
             origin=ORIGIN,
             authority=AUTHORITY,
@@ -71,7 +74,7 @@ class Log:
             rx_ms=to_ms(start),
             root=_key("root"),
             services={name: _key(name) for name in (*SERVICES, "door")},
-            judges=JUDGE_VERSION,
+            judges=judge_version,
         )
         self._founding = founding
         self._door = PureDoor(self._founding)
@@ -120,6 +123,15 @@ class Log:
         if label:
             self._hashes[label] = parse_jws(jws).hash
             self._events[label] = data
+
+    def activate(self, time, judge_version):
+        """Have all services decide by *judge_version* from now on."""
+        if judge_version == self.judge_version:
+            return
+        for service in SERVICES:
+            activation = {"service": service, "version": judge_version, "at_once": True}
+            self.publish(time, None, f"{AUTHORITY} judge-activated", activation)
+        self.judge_version = judge_version
 
     def send(self, time, cycle, heading, fields, **attributes):
         """Sign and judge an event, and return the code of its refusal, if any."""
@@ -179,7 +191,10 @@ class Log:
 
     def _sign(self, time, cycle, heading, fields, attributes):
         signer, word = heading.split()
-        kind = _TYPES[word]
+        kind = _types(self.judge_version).get(word)
+        assert kind, (
+            f"judge version {self.judge_version} has no {word}: a new type follows an addition step"
+        )
         fields = self.resolve(fields)
         attributes = self.resolve(attributes)
         if "owner" in fields and "ballot" in fields:

@@ -24,9 +24,7 @@ from services.portal.features.documents.files import file_extensions, render_fil
 from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.open_data import table_csv
 from services.reporting.projections.year.cycles import all_cycles
-from tests.snapshots.log import Log
 from tests.snapshots.masks import mask
-from tests.snapshots.steps import read_steps
 from tests.snapshots.texts import (
     json_text,
     page_text,
@@ -49,6 +47,20 @@ class Readings:
         self.papers = defaultdict(str)
         self.answers = defaultdict(str)
         self.work = ""
+
+    async def play(self, steps):
+        """Publish the events among *steps*, and keep what the other steps give."""
+        for time, cycle, heading, value, attributes in steps:
+            if heading == "print":
+                for name in value:
+                    self.print(time, cycle, name)
+            elif heading == "read":
+                for address in value:
+                    await self.read(time, cycle, address)
+            elif heading == "count":
+                self.count(time, value)
+            else:
+                self.log.publish(time, cycle, heading, value, **attributes)
 
     def print(self, time, cycle, name):
         """Print the paper ``KIND/SUBJECT``, which `` blank`` or `` KEY=TEXT`` may follow."""
@@ -114,13 +126,17 @@ class Readings:
             lines += packed.read("SHA256SUMS").decode().splitlines()
         return mask("".join(f"{line.rstrip()}\n" for line in lines), names)
 
-    async def sentences(self):
-        """Return the timeline's sentences about the first event of each type, and about refusals."""
+    async def sentences(self, after=0):
+        """Return the timeline's sentences about the first event of each type *after* a position, and about refusals."""
+        self.log.catch_up()
         entries = []
         url = "/v1/timeline?most=100"
         while url:
             page = (await self._get(url)).json()
-            entries += page["data"]
+            later = [entry for entry in page["data"] if entry["position"] > after]
+            if not later:
+                break
+            entries += later
             url = page["next"]
         first = _first_of_each_type(reversed(entries))
         return mask(
@@ -128,11 +144,13 @@ class Readings:
         )
 
     def rows(self, model):
-        """Return the exported tables of a read model."""
+        """Return the exported tables of a read model, without the empty ones, which an addition fills."""
         lines = []
         with self.log.read() as read:
             for table in model.tables:
                 rows = read.rows(table)
+                if not rows:
+                    continue
                 if table.name in ("timeline", "search_entries"):
                     rows = _first_of_each_type(rows)
                 exported = table_csv(table, self._mask_data(rows)).decode("utf-8-sig")
@@ -163,25 +181,6 @@ class Readings:
         transport = httpx.ASGITransport(self.log.site)
         async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:
             return (await client.get(url)).raise_for_status()
-
-
-async def play_years(folder):
-    """Play ``years.yaml``, and return what its ``print`` and ``read`` steps gave."""
-    steps = list(read_steps())
-    log = Log(folder, start=steps[0][0])
-    readings = Readings(log)
-    for time, cycle, heading, value, attributes in steps:
-        if heading == "print":
-            for name in value:
-                readings.print(time, cycle, name)
-        elif heading == "read":
-            for address in value:
-                await readings.read(time, cycle, address)
-        elif heading == "count":
-            readings.count(time, value)
-        else:
-            log.publish(time, cycle, heading, value, **attributes)
-    return readings
 
 
 def _features(paper):

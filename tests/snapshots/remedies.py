@@ -1,4 +1,4 @@
-"""What withdrawing or correcting an event would change in the read models."""
+"""What an event changes in the read models, and what withdrawing or correcting it would."""
 
 from collections import defaultdict
 
@@ -40,19 +40,52 @@ class _Rows:
         return [row for _, row in rows if all(row[name] == equals[name] for name in equals)]
 
 
-def remedy_lines(log):
-    """Yield the rows that each of the log's possible remedies changes by itself, without derived events."""
-    plan = ProjectionPlan(ALL)
-    rows = _Rows()
-    for position, raw in log.entries:
-        entry = to_projected_entry(read_entry(position, raw))
-        plan.project(entry, rows)
-        for title, event in log.remedies[position]:
-            after = rows.copy()
-            plan.project(planned_entry(event, position + 1, entry.by), after)
+class RowChanges:
+    """The changes of the read models' rows, each reported once, as a log grows."""
+
+    def __init__(self, log):
+        self._log = log
+        self._plan = ProjectionPlan(ALL)
+        self._rows = _Rows()
+        self._seen = 0
+
+    def remedy_lines(self):
+        """Yield the rows that each possible remedy of the new entries changes by itself, without derived events."""
+        for position, entry in self._new_entries():
+            self._plan.project(entry, self._rows)
+            yield from self._remedies_at(position, entry)
+
+    def entry_lines(self):
+        """Yield the rows that each new entry changes, and then those that its remedies would."""
+        for position, entry in self._new_entries():
+            before = self._rows.copy()
+            self._plan.project(entry, self._rows)
+            yield f"=== {position} {entry.type}"
+            yield from _changes(before, self._rows)
+            yield from self._remedies_at(position, entry)
+
+    def skip(self):
+        """Apply the new entries without reporting them."""
+        for _, entry in self._new_entries():
+            self._plan.project(entry, self._rows)
+
+    def _new_entries(self):
+        self._log.catch_up()
+        for position, raw in self._log.entries[self._seen :]:
+            self._seen = position
+            yield position, to_projected_entry(read_entry(position, raw))
+
+    def _remedies_at(self, position, entry):
+        for title, event in self._log.remedies[position]:
+            after = self._rows.copy()
+            self._plan.project(planned_entry(event, position + 1, entry.by), after)
             yield f"=== {title}"
-            for name in sorted(after.tables.keys() - _CHANGED_BY_EVERY_EVENT):
-                yield from _differences(name, rows.tables[name], after.tables[name])
+            yield from _changes(self._rows, after)
+
+
+def _changes(before, after):
+    for name in sorted(after.tables.keys() - _CHANGED_BY_EVERY_EVENT):
+        yield from _differences(name, before.tables[name], after.tables[name])
 
 
 def _differences(name, before, after):

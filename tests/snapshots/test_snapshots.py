@@ -12,11 +12,9 @@ from services.portal.core.documents.blocks import Annex, Heading, Table
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.reporting.open_data import all_tables
 from services.reporting.projections import ALL
-from tests.snapshots.masks import mask
-from tests.snapshots.queries import query_lines
-from tests.snapshots.readings import play_years
-from tests.snapshots.remedies import remedy_lines
+from tests.snapshots.playing import play_years
 from tests.snapshots.staff_papers import staff_papers
+from tests.snapshots.steps import read_additions
 
 pytestmark = pytest.mark.everyday
 
@@ -32,15 +30,20 @@ def reviewed(snapshot):
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def readings(tmp_path_factory):
+async def played(tmp_path_factory):
     # Most of what the years allocate stays in use, so searching it for garbage only costs time.
     gc.disable()
     try:
-        readings = await play_years(tmp_path_factory.mktemp("years"))
+        played = await play_years(tmp_path_factory.mktemp("years"))
     finally:
         gc.enable()
-    yield readings
-    readings.log.engine.dispose()
+    yield played
+    played.readings.log.engine.dispose()
+
+
+@pytest.fixture
+def readings(played):
+    return played.readings
 
 
 @pytest.mark.parametrize("kind", DOCUMENT_KINDS)
@@ -50,34 +53,38 @@ def test_paper(readings, reviewed, kind):
 
 
 @pytest.mark.parametrize("model", [one for one in ALL if one.tables], ids=lambda one: one.name)
-def test_rows(readings, reviewed, model):
-    assert readings.rows(model) == reviewed
+def test_rows(played, reviewed, model):
+    assert played.rows[model.name] == reviewed
+
+
+@pytest.mark.parametrize("name", read_additions())
+def test_addition(played, reviewed, name):
+    assert f".{name}.v" in played.additions[name], "publish an event of this type in its addition"
+    assert played.additions[name] == reviewed
 
 
 async def test_staff_papers(tmp_path, reviewed):
     assert await staff_papers(tmp_path) == reviewed
 
 
-def test_dossier(readings, reviewed):
-    assert readings.dossier("SYT/K1/2023", "CA") == reviewed
+def test_dossier(played, reviewed):
+    assert played.dossier == reviewed
 
 
 def test_authority_work(readings, reviewed):
     assert readings.work == reviewed
 
 
-def test_remedies(readings, reviewed):
-    text = "".join(f"{line}\n" for line in remedy_lines(readings.log))
-    assert mask(text, readings.log.names) == reviewed
+def test_remedies(played, reviewed):
+    assert played.remedies == reviewed
 
 
-def test_queries(readings, reviewed):
-    text = "".join(f"{line}\n" for line in query_lines(readings.log))
-    assert mask(text, readings.log.names) == reviewed
+def test_queries(played, reviewed):
+    assert played.queries == reviewed
 
 
-async def test_sentences(readings, reviewed):
-    assert await readings.sentences() == reviewed
+def test_sentences(played, reviewed):
+    assert played.sentences == reviewed
 
 
 def test_route(readings, reviewed, subtests):
@@ -97,7 +104,9 @@ def test_the_years_fill_every_table_of_the_read_models(readings):
     with readings.log.read() as read:
         empty = [table.name for _, table in all_tables() if not read.count(table)]
     # An entry is parked only if a projection fails.
-    assert empty == ["parked"]
+    assert empty == ["parked"], (
+        "fill the table in years.yaml: see Adding an event type in README.md"
+    )
 
 
 def test_the_years_fill_every_table_and_section_of_the_papers(readings):
