@@ -41,7 +41,7 @@ async def play_years(folder):
     )
     for name, added in read_additions().items():
         log.activate(added[0][0], NEWEST)
-        changes.skip()
+        changes.catch_up()
         played.additions[name] = await _play_addition(log, changes, added)
     return played
 

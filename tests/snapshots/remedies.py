@@ -64,7 +64,7 @@ class RowChanges:
             yield from _changes(before, self._rows)
             yield from self._remedies_at(position, entry)
 
-    def skip(self):
+    def catch_up(self):
         """Apply the new entries without reporting them."""
         for _, entry in self._new_entries():
             self._plan.project(entry, self._rows)
