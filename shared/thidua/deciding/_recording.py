@@ -49,6 +49,7 @@ from thidua.deciding._steps import (
     with_step,
 )
 from thidua.deciding._upheld import Removal, derived_withdrawals, remove_as_authority
+from thidua.deciding.corrections import _withdraws_later_type
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge import DerivedEvent, Recorded, Refused, check_not_merged, stale_fault
 from thidua.deciding.registry import cycle_date_range
@@ -140,6 +141,9 @@ def _validate_with_on_behalf_rules(
     inner: Judge[Any], remove: Removal, event: Event, view: View[Any], rx: datetime
 ) -> Judgement:
     is_cycle = event.data.SCOPE is Scope.CYCLE
+    if _withdraws_later_type(event.data, view.version):
+        # A release that lacks the type cannot read the item either, so no check may depend on it.
+        event = event._replace(data=event.data.model_copy(update={"item": {}}))
     if event.onbehalfof is None and event.stated is None and event.document is None:
         if is_cycle and view.cycle(event.subject).frame.recording.replaces_record(event):
             event = event._replace(correction=REPLACES_RECORD)

@@ -14,6 +14,7 @@ from thidua.contracts.remedies import (
     withdrawn_event_type,
 )
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding._rule_versions import LATER_TYPES_UNKNOWN_TO_WITHDRAWALS_SINCE
 from thidua.deciding.judge import Refused, role_required
 from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
@@ -42,7 +43,12 @@ def check_correction_allowed(event: Event, version: int = NEWEST) -> Refused | N
     if isinstance(data, Withdrawal):
         kind = withdrawn_event_type(data)
         remedy = None if kind is None else REMEDIES[kind]
-        if kind is None or not isinstance(remedy, Remedy) or version < remedy.withdrawable_since:
+        if (
+            kind is None
+            or not isinstance(remedy, Remedy)
+            or version < remedy.withdrawable_since
+            or _withdraws_later_type(data, version)
+        ):
             return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.event})
         # A field of the key is unknown to the judge versions before the one that added it.
         versions = _event_type_versions(kind)
@@ -51,6 +57,19 @@ def check_correction_allowed(event: Event, version: int = NEWEST) -> Refused | N
         if withdrawn_event_data(data) is None or not data.item.keys() <= {*key}:
             return Refused(Code.ITEM_INVALID, {"given": data.event, "fields": key})
     return None
+
+
+def _withdraws_later_type(data: EventData, version: int) -> bool:
+    """
+    Return whether *data* withdraws an event of a type that judge *version* must treat as an invented one.
+
+    Types from before version 10 were released without this check, so the answers about them stay as they are.
+    """
+    kind = isinstance(data, Withdrawal) and withdrawn_event_type(data)
+    if not kind:
+        return False
+    since = _event_type_versions(kind)[0].SINCE
+    return version < since and since >= LATER_TYPES_UNKNOWN_TO_WITHDRAWALS_SINCE
 
 
 def check_publisher_may_withdraw(
