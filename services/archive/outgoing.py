@@ -52,6 +52,7 @@ _CLUSTER_NEWS: Final = wire_names(
     b.OfficerElectionAnnulled,
     b.OfficerRecognised,
     b.RecognitionRefused,
+    b.OfficerTermEnded,
 )
 """The events that name one unit but concern its whole cluster."""
 _VOTERS_ACTS: Final = wire_names(

@@ -195,6 +195,11 @@ class YearEndState:
         ).units
 
     @property
+    def former_officers(self) -> frozenset[str]:
+        """The units whose term was ended. The acting chair takes over a conference from such a unit."""
+        return self._context.former_officers
+
+    @property
     def conference(self) -> Conference | None:
         """The latest conference, or ``None`` if there is none or it closed without accepting the ranking or holding a vote."""
         latest = next(reversed([*self._cycle.conferences.values()]), None)

@@ -221,7 +221,7 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
             yield Notice("result", (MEMBERS,), f"{year}/bo-phieu/{data.ballot}")
         case Withdrawal() if data.event in _UNDOING_RESULTS:
             yield Notice("result", (MEMBERS,), f"{year}/{_UNDOING_RESULTS[data.event]}")
-        case b.RecognitionRefused():
+        case b.RecognitionRefused() | b.OfficerTermEnded():
             yield Notice("result", (data.unit, MEMBERS), year)
         case u.DeadlineExtended():
             yield Notice("result", (MEMBERS,), f"{DESK}/dieu-hanh/{cycle}")

@@ -9,7 +9,10 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import commendations
-from services.reporting.projections.officers.leadership import offices_to_elect_again
+from services.reporting.projections.officers.leadership import (
+    acting_officers,
+    offices_to_elect_again,
+)
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import title_names
@@ -105,6 +108,17 @@ def _with_new_election(read: ReadSnapshot, entry: TimelineEntry) -> str:
     return f"{entry.vi.removesuffix('.')}. Các đơn vị thành viên bầu lại {name}"
 
 
+def _with_acting_chair(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence about an ended term, followed by who leads the cluster now."""
+    chair = acting_officers(read, entry.subject).chair
+    terms = read_cluster_terminology(read, entry.subject)
+    if chair is None:
+        vacancy = "Cụm chưa có đơn vị điều hành; cơ quan chủ trì sẽ giao một đơn vị làm Cụm trưởng"
+        return _followed_by(entry.vi, terms.say(vacancy))
+    name = get_name_lookup(read).short_name(chair)
+    return _followed_by(entry.vi, f"{terms.say('Đơn vị điều hành cụm hiện nay')}: {name}")
+
+
 def _with_reward_change(read: ReadSnapshot, entry: TimelineEntry) -> str:
     """Return the sentence of a revocation or a downgrade, followed by what becomes of the mailed reward."""
     sentence = entry.vi
@@ -173,6 +187,7 @@ _FULLER_KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, TimelineEntry
     b.AwardRevoked: _with_reward_change,
     b.BallotEventWithdrawn: _with_annulled_result,
     b.DossierReturned: _with_deadline,
+    b.OfficerTermEnded: _with_acting_chair,
     b.OutcomeDecided: _with_outcome,
     b.RecognitionRefused: _with_new_election,
     c.CommendationRevoked: _with_reward_change,

@@ -80,6 +80,7 @@ from thidua.contracts._topics.officers import (
     OfficerCarriedOver,
     OfficerElectionAnnulled,
     OfficerRecognised,
+    OfficerTermEnded,
     RecognitionRefused,
 )
 from thidua.contracts._topics.pledge import (
@@ -308,6 +309,7 @@ __all__ = [
     "OfficerCarriedOver",
     "OfficerElectionAnnulled",
     "OfficerRecognised",
+    "OfficerTermEnded",
     "OutcomeDecided",
     "PaperAttached",
     "PartiallyDecrypted",

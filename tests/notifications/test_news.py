@@ -86,6 +86,18 @@ def test_registration_is_asked_for_once_when_the_opened_year_gets_its_regulation
     assert service.mails() == {}
 
 
+def test_all_members_learn_of_an_ended_term_and_who_leads_now(log, service):
+    ended = b.OfficerTermEnded(
+        office="chair", unit="LCH", ended_on=date(2020, 4, 1), decision="QĐ 70", reason="Xin thôi"
+    )
+    log.add(MINISTRY, ended)
+    mails = service.mails()
+    assert mails.keys() == set(UNITS)
+    body = " ".join(mails["SLA"].body.split())
+    assert "thôi làm Cụm trưởng từ ngày 01/04/2020 theo QĐ 70: Xin thôi" in body
+    assert "Đơn vị điều hành cụm hiện nay: Sở VHTTDL Lào Cai" in body
+
+
 def test_a_number_with_a_slash_is_quoted_whole(log, service):
     reason = "Theo Công văn số 12/BC-SVHTTDL ngày 18/03/2020"
     log.add(unit("SLA"), u.ScoreProtested(unit="SLA", protest="p", criterion="I.1", claimed="57", reason=reason))  # fmt: skip

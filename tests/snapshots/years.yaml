@@ -1084,3 +1084,15 @@
   - RI scores-agreed: {unit: VI, scores: [{criterion: 1, points: 39}]}
   - RI scores-agreed: {unit: XU, scores: [{criterion: 1, points: 37}]}
   - RI scoring-closed: {}
+
+# The additions: event types that are newer than the years. Append yours; README.md has an example.
+
+# The chair steps down, and the deputy NA acts until QU is appointed.
+2026-10-13 08:00:
+  - addition: officer-term-ended
+  - {year: 2026, cluster: K2}
+  - SYT officer-recognised: {office: chair, unit: RI, decision: 153/QĐ-SYT, decided_on: 2026-10-10}
+  - SYT officer-term-ended: {office: chair, unit: RI, ended_on: 2026-10-12, decision: 154/QĐ-SYT, reason: Xin thôi để sắp xếp tổ chức}
+  - print: [cong-nhan/ca-nam]
+  - read: [$api/officers]
+  - SYT officer-carried-over: {office: chair, unit: QU, elected_on: 2026-10-13, basis: QĐ 155}

@@ -18,6 +18,7 @@ from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
 from thidua.deciding._awards import is_answered, needs_council, uses_quota
+from thidua.deciding._officers import former_officers
 from thidua.deciding._rule_versions import (
     CHAIR_SUCCESSION_SINCE,
     COMMENDATIONS_USE_QUOTA_SINCE,
@@ -138,6 +139,13 @@ class EventContext:
             return self.members
         frame = Frame(next_year(self.frame.subject, self.frame.year + 1))
         return active_members(self.registry, frame, self.day, self.version)
+
+    @property
+    def former_officers(self) -> frozenset[str]:
+        """The units that have lost an officer's role because their term was ended. They no longer preside."""
+        return former_officers(
+            self.registry, self.frame, self.previous_year, self.day, self.version
+        )
 
     @property
     def is_meeting(self) -> bool:
@@ -332,10 +340,10 @@ def office_occupancy(
     Return the holders and the number of seats of an office in the given year.
 
     The argument *about* names the office: ``chair`` or ``deputy``. A unit does not count as a holder if the
-    authority refused to recognise it or it has left the cluster.
+    authority refused to recognise it or ended its term, or if it has left the cluster.
     """
     chair, deputy = (
-        (officer.unit,) if officer is not None and officer.status != "refused" else ()
+        (officer.unit,) if officer is not None and officer.is_in_office else ()
         for officer in (year.chair, year.deputy)
     )
     deputies = (*deputy, *more_deputies(registry, year, day, version))

@@ -68,6 +68,7 @@ _ALLOWED_AFTER_CLOSE: Final = (
     b.ResultNotified,
     b.OfficerRecognised,
     b.RecognitionRefused,
+    b.OfficerTermEnded,
     b.TypingErrorConfirmed,
     c.CommendationDecided,
     c.CommendationRefused,
@@ -114,11 +115,16 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     if event.onbehalfof is None and cycle.typing_errors.is_own_count(event, version):
         # Another unit may have taken over the conference since.
         roles |= {Role.PRESIDING}
+    former_officers = context.former_officers
+    if event.unit in former_officers:
+        roles -= {Role.PRESIDING}
     context = replace(context, roles=roles)
     judgement = _check_publisher(context) or _decide_by_topic(context)
     if isinstance(judgement, Recorded):
         return judgement
     presiding = _presiding_unit(event, cycle)
+    if presiding in former_officers:
+        presiding = None
     return with_officer_names(judgement, registry, frame, before, day, version, presiding)
 
 

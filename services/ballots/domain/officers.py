@@ -1,5 +1,5 @@
 """
-Rules for electing, appointing and recognising a year's chair and deputy (*Cụm trưởng, Cụm phó*).
+Rules for electing, appointing and recognising a year's chair and deputy (*Cụm trưởng, Cụm phó*), and ending their terms.
 
 Officers belong to the state that all services share, so :mod:`thidua.deciding.evolve` applies and undoes
 these events.
@@ -8,6 +8,7 @@ these events.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
 from typing import Final
 
 from services.ballots.domain.event_context import (
@@ -23,7 +24,9 @@ from services.ballots.domain.topic import Topic
 from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
+from thidua.contracts.base import next_year
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._officers import STATUS_AFTER, OfficerDecision
 from thidua.deciding._rule_versions import (
     FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE,
     RESTORED_OFFICER_HOLDS_ONE_OFFICE_SINCE,
@@ -35,12 +38,7 @@ from thidua.deciding.registry import Officer, members_since, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
-Events = b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused
-_OFFICER_STATUS: Final = {
-    b.OfficerCarriedOver: "carried-over",
-    b.OfficerRecognised: "recognised",
-    b.RecognitionRefused: "refused",
-}
+Events = OfficerDecision
 
 
 def elect_officers(
@@ -68,11 +66,19 @@ def decide_officer_carried_over(data: b.OfficerCarriedOver, context: EventContex
 
     - Its holder has merged or left.
     - The authority refused to recognise the holder, and no acting chair can call a new election.
+
+    An office whose holder's term was ended is vacant too.
     """
     officer = _office_holder(data.office, context)
     seat = office_occupancy(
         data.office, context.frame, context.registry, context.day, context.version
     )
+    if officer is not None and officer.status == "ended":
+        if data.unit in seat.held:
+            return Refused(
+                Code.ALREADY_DONE, {"what": Phrase.OFFICE_OF_UNIT(data.office, data.unit)}
+            )
+        officer = None
     joins = bool(seat.held) and seat.vacant_seats > 0 and data.unit not in seat.held
     if officer is not None and not joins and not _has_vacated_office(officer, context):
         return Refused(
@@ -120,8 +126,27 @@ def decide_recognition_refused(data: b.RecognitionRefused, context: EventContext
     return check_past_date(context, data.decided_on) or Recorded()
 
 
+def decide_officer_term_ended(data: b.OfficerTermEnded, context: EventContext) -> Judgement:
+    """Validate the authority's decision to end the term of a member that holds the office."""
+    officer = _find_officer(data.office, data.unit, context)
+    if isinstance(officer, Refused):
+        return officer
+    if officer.status == "refused":
+        return state_fault(b.RecognitionRefused.word(), Phrase.ELECTED)
+    return (
+        check_membership(context, data.unit)
+        or check_past_date(context, data.ended_on)
+        or Recorded()
+    )
+
+
 def _office_holder(office: b.Office, context: EventContext) -> Officer | None:
     return context.frame.chair if office == "chair" else context.frame.deputy
+
+
+def _steps_of(office: b.Office, context: EventContext) -> list[Officer]:
+    """Return the changes of status in *office* that are in force, oldest first."""
+    return [officer for held, officer in context.frame.appointments if held == office]
 
 
 def _has_vacated_office(officer: Officer, context: EventContext) -> bool:
@@ -134,6 +159,9 @@ def _has_vacated_office(officer: Officer, context: EventContext) -> bool:
 
 def _find_officer(office: b.Office, unit: str, context: EventContext) -> Officer | Refused:
     """Return the officer record of *unit* for *office*, or a refusal if the unit does not hold that office."""
+    steps = [one for one in _steps_of(office, context) if one.unit == unit]
+    if steps and steps[-1].status == "ended":
+        return state_fault(Phrase.TERM_ENDED, Phrase.ELECTED)
     officer = _office_holder(office, context)
     if office == "deputy" and unit in more_deputies(
         context.registry, context.frame, context.day, context.version
@@ -160,48 +188,66 @@ def _check_not_in_other_office(
         if other == "deputy"
         else ()
     )
-    if unit not in further and (
-        holder is None or holder.status == "refused" or holder.unit != unit
-    ):
+    if unit not in further and (holder is None or not holder.is_in_office or holder.unit != unit):
         return None
     return Refused(Code.OVERLAP, {"what": other, "given": unit})
 
 
 def judge_correction(item: Events, context: EventContext) -> Judgement:
     """Validate a correction, which can change the date and the documents cited but not who holds the office."""
-    day = item.elected_on if isinstance(item, b.OfficerCarriedOver) else item.decided_on
     refusal = check_officer_event_changeable(item, context, withdrawing=False)
-    return refusal or check_past_date(context, day) or Recorded()
+    return refusal or check_past_date(context, _stated_day(item)) or Recorded()
+
+
+def _stated_day(item: Events) -> date:
+    if isinstance(item, b.OfficerCarriedOver):
+        return item.elected_on
+    if isinstance(item, b.OfficerTermEnded):
+        return item.ended_on
+    return item.decided_on
 
 
 def check_officer_event_changeable(
     item: Events, context: EventContext, *, withdrawing: bool
 ) -> Refused | None:
     """
-    Check the correction or withdrawal of an event that appoints, recognises or rejects an officer.
+    Check the correction or withdrawal of an event that appoints, recognises or rejects an officer, or ends its term.
 
-    The original event must still be in force. A rejection cannot be withdrawn once the office has been filled
-    again or, from version 8 of the decision rules, while the unit holds the other office.
+    The original event must still be in force. A rejection or a term's end cannot be withdrawn once the office has
+    been filled again or, from version 8 of the decision rules, while the unit holds the other office. The steps
+    of a term cannot be withdrawn once it was ended, because that would undo its end too.
     """
-    steps = [officer for office, officer in context.frame.appointments if office == item.office]
-    step = (item.unit, _OFFICER_STATUS[type(item)])
+    steps = _steps_of(item.office, context)
+    step = (item.unit, STATUS_AFTER[type(item)])
     matches = [index for index, held in enumerate(steps) if (held.unit, held.status) == step]
     if not matches:
         return unknown_item_refusal(item)
-    if withdrawing and isinstance(item, b.RecognitionRefused):
-        later = {officer.status for officer in steps[matches[-1] :]}
-        if "elected" in later:
-            return dependent_event_refusal(b.BallotOpened)
-        if "carried-over" in later:
-            return dependent_event_refusal(b.OfficerCarriedOver)
-        if context.version >= RESTORED_OFFICER_HOLDS_ONE_OFFICE_SINCE:
-            return _check_not_in_other_office(item.office, item.unit, context)
+    if not withdrawing:
+        return None
+    later = steps[matches[-1] + 1 :]
+    if isinstance(item, b.RecognitionRefused | b.OfficerTermEnded):
+        return _check_seat_can_be_restored(item, later, context)
+    if any((one.unit, one.status) == (item.unit, "ended") for one in later):
+        return dependent_event_refusal(b.OfficerTermEnded)
+    return None
+
+
+def _check_seat_can_be_restored(
+    item: Events, later: Sequence[Officer], context: EventContext
+) -> Refused | None:
+    statuses = {officer.status for officer in later}
+    if "elected" in statuses:
+        return dependent_event_refusal(b.BallotOpened)
+    if "carried-over" in statuses:
+        return dependent_event_refusal(b.OfficerCarriedOver)
+    if context.version >= RESTORED_OFFICER_HOLDS_ONE_OFFICE_SINCE:
+        return _check_not_in_other_office(item.office, item.unit, context)
     return None
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:
     """
-    Yield the actions that recognise, reject or appoint a cluster's officers.
+    Yield the actions that recognise, reject or appoint a cluster's officers, or end their terms.
 
     Appointing an officer is a required task while no unit acts as chair.
     """
@@ -213,6 +259,12 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
     officers.update(deputies)
     members = context.members
     free = [unit for unit in members if unit not in officers]
+    # In a cluster of two, only a former officer may be left to appoint.
+    free += [
+        holder.unit
+        for holder in (context.frame.deputy, context.frame.chair)
+        if holder and holder.status == "ended" and holder.unit in members
+    ]
     for office in OFFICES:
         officer = context.frame.chair if office == "chair" else context.frame.deputy
         for unit in free[:1]:
@@ -233,6 +285,18 @@ def authority_actions(context: EventContext) -> Iterator[Offer]:
                 office=office, unit=holder.unit, reason=TEXT, decided_on=today
             )
             yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
+            if _may_still_act(context):
+                ended = b.OfficerTermEnded(
+                    office=office, unit=holder.unit, ended_on=today, decision=TEXT, reason=TEXT
+                )
+                yield Offer(ended, subject, frozenset({"ended_on", "decision", "reason"}))
+
+
+def _may_still_act(context: EventContext) -> bool:
+    """Return whether the year's officers may still act: in their own year, or until the next one's chair is confirmed."""
+    frame = context.frame
+    successor = context.view.cycle(next_year(frame.subject, frame.year + 1)).frame.chair
+    return not frame.closed or successor is None or successor.status in {"elected", "refused"}
 
 
 TOPIC: Final = Topic[Events](
@@ -240,6 +304,7 @@ TOPIC: Final = Topic[Events](
         b.OfficerCarriedOver: decide_officer_carried_over,
         b.OfficerRecognised: decide_officer_recognised,
         b.RecognitionRefused: decide_recognition_refused,
+        b.OfficerTermEnded: decide_officer_term_ended,
     },
     authority_actions=authority_actions,
 )

@@ -167,8 +167,14 @@ def _last_year_as_chair(earlier: CycleEvents, unit: str) -> _Figure:
         chair = frame.chair
         if chair is None and not frame.opened:
             return _Figure(0, Bilingual("chưa từng", "never"))
-        if chair is not None and chair.unit == unit and chair.status != "refused":
-            basis = tuple(recorded for recorded in events if recorded.event.hash == chair.by)
+        terms = [
+            officer.by
+            for office, officer in frame.appointments
+            if (office, officer.unit) == ("chair", unit)
+            and (officer.status == "ended" or (officer == chair and officer.is_in_office))
+        ]
+        if terms:
+            basis = tuple(recorded for recorded in events if recorded.event.hash in terms)
             kind = earlier.year_kind(frame.year)
             return _Figure(
                 frame.year,

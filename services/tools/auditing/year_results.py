@@ -125,6 +125,8 @@ def _stated_by(facts: CycleEvents, data: EventData) -> tuple[Key, str] | None:
         case b.OfficerRecognised() | b.RecognitionRefused():
             name = both("Công nhận kết quả bầu", "Recognition of an election")
             return ("decision", data.unit, data.office), name
+        case b.OfficerTermEnded():
+            return ("term", data.unit, data.office), both("Thôi giữ chức danh", "End of a term")
         case _:
             return None
 

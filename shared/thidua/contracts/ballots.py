@@ -48,6 +48,7 @@ from thidua.contracts._topics.officers import Office as Office
 from thidua.contracts._topics.officers import OfficerCarriedOver as OfficerCarriedOver
 from thidua.contracts._topics.officers import OfficerElectionAnnulled as OfficerElectionAnnulled
 from thidua.contracts._topics.officers import OfficerRecognised as OfficerRecognised
+from thidua.contracts._topics.officers import OfficerTermEnded as OfficerTermEnded
 from thidua.contracts._topics.officers import RecognitionRefused as RecognitionRefused
 from thidua.contracts._topics.typing_errors import TypingErrorConfirmed as TypingErrorConfirmed
 from thidua.contracts._topics.voting import Answer as Answer
@@ -180,6 +181,7 @@ BallotsEvent = (
     | ResultNotified
     | OfficerRecognised
     | RecognitionRefused
+    | OfficerTermEnded
     | TypingErrorConfirmed
     | BallotEventWithdrawn
     | CommendationsEvent

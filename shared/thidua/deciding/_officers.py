@@ -8,8 +8,9 @@ may be last year's chair, or a deputy in the place of a chair that has merged.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
+from thidua.contracts import ballots as b
 from thidua.deciding.registry import (
     acting_chair,
     acting_deputies,
@@ -22,6 +23,19 @@ if TYPE_CHECKING:
     from datetime import date
 
     from thidua.deciding.registry import Frame, Officer, Registry
+
+OfficerDecision = (
+    b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused | b.OfficerTermEnded
+)
+"""The authority's events that change an officer's status."""
+STATUS_AFTER: Final[
+    dict[type[OfficerDecision], Literal["carried-over", "recognised", "refused", "ended"]]
+] = {
+    b.OfficerCarriedOver: "carried-over",
+    b.OfficerRecognised: "recognised",
+    b.RecognitionRefused: "refused",
+    b.OfficerTermEnded: "ended",
+}
 
 
 class Seat(NamedTuple):
@@ -36,8 +50,20 @@ class Seat(NamedTuple):
         return self.officer.status == "refused"
 
     @property
+    def is_vacated(self) -> bool:
+        """Whether the unit has departed, or its term was ended."""
+        return self.has_departed or self.officer.status == "ended"
+
+    @property
     def is_held(self) -> bool:
-        return not self.is_refused and not self.has_departed
+        return not self.is_refused and not self.is_vacated
+
+
+def has_chaired(frame: Frame, unit: str) -> bool:
+    """Return whether *unit* was the year's last chair, or was chair until its term was ended."""
+    chair = frame.chair
+    is_last = chair is not None and chair.is_in_office and chair.unit == unit
+    return is_last or unit in frame._ended_terms("chair")
 
 
 def named_seats(registry: Registry, frame: Frame, day: date) -> list[Seat]:
@@ -59,7 +85,7 @@ class ActingOfficers:
     The units that may act as chair and deputies of a cluster on one day.
 
     ``chair`` is the acting chair. ``instead_of`` is the elected chair that it replaces, if that unit has
-    merged, left or is not recognised yet. If ``chair`` is ``None``, the authority must appoint a unit.
+    merged, left, ended its term or is not recognised yet. If ``chair`` is ``None``, the authority must appoint a unit.
     The ``deputies`` act whenever the chair is absent, and are in order of appointment.
     """
 
@@ -78,9 +104,19 @@ def officers_on(
 ) -> ActingOfficers:
     """Return the units to which judge *version* gives an officer's role on *day*."""
     chair = acting_chair(registry, frame, before, day, version)
-    elected = frame.chair or before.chair
+    elected = frame._on(day).chair or before._on(day).chair
     replaced = None
     if elected is not None and elected.unit != chair:
         replaced = elected.unit
     deputies = dict.fromkeys(acting_deputies(registry, frame, before, day, version))
     return ActingOfficers(chair, replaced, tuple(unit for unit in deputies if unit != chair))
+
+
+def former_officers(
+    registry: Registry, frame: Frame, before: Frame, day: date, version: int
+) -> frozenset[str]:
+    """Return the units whose term was ended in this year or the previous one, and that have no officer's role on *day*."""
+    ended = frame._ended_terms("chair", "deputy") | before._ended_terms("chair", "deputy")
+    if not ended:
+        return ended
+    return ended.difference(officers_on(registry, frame, before, day, version).units)

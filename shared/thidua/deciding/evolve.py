@@ -17,6 +17,7 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
 from thidua.deciding._key_offices import former_office_changes, key_office_changes
 from thidua.deciding._name_changes import name_changes
+from thidua.deciding._officers import STATUS_AFTER, OfficerDecision
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import apply_permission_change
 from thidua.deciding._typing_errors import STATEMENT_LASTS
@@ -42,6 +43,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         b.DeputyElected,
         b.OfficerRecognised,
         b.RecognitionRefused,
+        b.OfficerTermEnded,
         b.OfficerElectionAnnulled,
         b.BallotEventWithdrawn,
     }
@@ -50,14 +52,9 @@ OF_REGISTRIES: Final[frozenset[type[EventData]]] = frozenset(
     {*get_args(u.UnitsRegistryEvent), p.MovementApproved}
 )
 HANDLED_EVENT_TYPES: Final = OF_FRAMES | OF_REGISTRIES
-_OFFICER_STATUS: Final = {
-    b.OfficerCarriedOver: "carried-over",
-    b.OfficerRecognised: "recognised",
-    b.RecognitionRefused: "refused",
-}
 
 
-def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
+def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911 - a flat dispatch
     """Return a cycle's shared state *frame* after applying *event*; unrelated events leave it unchanged."""
     if type(event.data) not in OF_FRAMES:
         return frame
@@ -78,33 +75,40 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
             return replace(frame, recording=apply_permission_change(frame.recording, change))
         case u.DeadlineExtended(deadline=name, last_day=day):
             return replace(frame, extensions={**frame.extensions, name: day})
-        case b.OfficerCarriedOver() | b.OfficerRecognised() | b.RecognitionRefused() if (
-            event.correction is not None
-        ):
-            return frame
+        case decision if isinstance(decision, OfficerDecision):
+            return _after_officer_decision(frame, decision, event)
         case b.BallotEventWithdrawn() as withdrawal:
             item = withdrawn_event_data(withdrawal)
-            if isinstance(item, b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused):
+            if isinstance(item, OfficerDecision):
                 return _undo_officer_status_change(
-                    frame, item.office, item.unit, _OFFICER_STATUS[type(item)]
+                    frame, item.office, item.unit, STATUS_AFTER[type(item)]
                 )
             return frame
         case b.OfficerElectionAnnulled(office=office, unit=unit) if (
             event.data.for_year == frame.year
         ):
             return _undo_officer_status_change(frame, office, unit, "elected")
-        case b.OfficerCarriedOver(office=office, unit=unit):
-            return with_officer(frame, office, Officer(unit, "carried-over", event.hash))
         case b.ChairElected(unit=unit, for_year=year) if year == frame.year:
             return with_officer(frame, "chair", Officer(unit, "elected", event.hash))
         case b.DeputyElected(unit=unit, for_year=year) if year == frame.year:
             return with_officer(frame, "deputy", Officer(unit, "elected", event.hash))
-        case b.OfficerRecognised(office=office, unit=unit):
-            return with_officer(frame, office, Officer(unit, "recognised", event.hash))
-        case b.RecognitionRefused(office=office, unit=unit):
-            return with_officer(frame, office, Officer(unit, "refused", event.hash))
         case _:
             return frame
+
+
+def _after_officer_decision(frame: Frame, decision: OfficerDecision, event: Event) -> Frame:
+    officer = Officer(decision.unit, STATUS_AFTER[type(decision)], event.hash)
+    if isinstance(decision, b.OfficerTermEnded):
+        officer = replace(officer, ended_on=decision.ended_on)
+    if event.correction is None:
+        return with_officer(frame, decision.office, officer)
+    # Of all that a correction can change, the frame keeps only the day on which a term ended.
+    steps = list(frame.appointments)
+    for index, (office, old) in reversed(list(enumerate(steps))):
+        if (office, old.unit, old.status) == (decision.office, officer.unit, officer.status):
+            steps[index] = (office, replace(old, ended_on=officer.ended_on))
+            break
+    return frame._with_only(steps)
 
 
 def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
@@ -113,19 +117,7 @@ def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
 
     If another unit was already deputy, that unit is kept in the list of additional deputies (``further``).
     """
-    frame = replace(frame, appointments=(*frame.appointments, (office, officer)))
-    if office == "chair":
-        return replace(frame, chair=officer)
-    last, further = frame.deputy, frame.further
-    if last is None or last.unit == officer.unit:
-        return replace(frame, deputy=officer)
-    if officer.status in {"recognised", "refused"} and any(
-        deputy.unit == officer.unit for deputy in further
-    ):
-        changed = tuple(officer if deputy.unit == officer.unit else deputy for deputy in further)
-        return replace(frame, further=changed)
-    others = tuple(deputy for deputy in further if deputy.unit != officer.unit)
-    return replace(frame, deputy=officer, further=(*others, last))
+    return frame._with_officer(office, officer)
 
 
 def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: str) -> Frame:
@@ -143,11 +135,11 @@ def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: st
     matches = [index for index in own if frame.appointments[index][1].status == status]
     if not matches:
         return frame
-    rebuilt = replace(frame, chair=None, deputy=None, further=(), appointments=())
-    for index, (held, officer) in enumerate(frame.appointments):
-        if index < matches[-1] or index not in own:
-            rebuilt = with_officer(rebuilt, held, officer)
-    return rebuilt
+    return frame._with_only(
+        step
+        for index, step in enumerate(frame.appointments)
+        if index < matches[-1] or index not in own
+    )
 
 
 def evolve_registry(registry: Registry, event: Event) -> Registry:

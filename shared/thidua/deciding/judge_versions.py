@@ -537,6 +537,12 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "A secret ballot cannot reuse keys whose trustees have missed a deadline for decrypting.",
         ),
     ),
+    10: (
+        Bilingual(
+            "Cơ quan chủ trì có thể cho một đơn vị thôi làm Cụm trưởng hoặc Cụm phó. Khi Cụm trưởng thôi, Cụm phó điều hành đến khi có Cụm trưởng mới.",
+            "The authority can end the term of a chair or deputy (officer-term-ended). The deputy then acts as chair until the seat is filled.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

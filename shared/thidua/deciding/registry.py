@@ -7,7 +7,7 @@ the log, so roles are checked the same way everywhere.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import lru_cache
@@ -24,6 +24,7 @@ from thidua.deciding._name_changes import NameChange
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import RecordingPermissions
 from thidua.deciding._rule_versions import CHAIR_SUCCESSION_SINCE, MEMBERS_OF_THE_CYCLE_YEAR_SINCE
+from thidua.deciding.frozen import replace
 from thidua.words._years import year_dates
 from thidua.words.terms import Terms, by_name
 
@@ -356,12 +357,19 @@ class Officer:
     The unit that is a cluster's chair or deputy for one year, with the status of its appointment.
 
     The unit was either named by the authority without a ballot (carried over) or elected. The authority then
-    recognises an elected unit or refuses to do so.
+    recognises an elected unit or refuses to do so, and may end the term early.
     """
 
     unit: str
-    status: Literal["carried-over", "elected", "recognised", "refused"]
+    status: Literal["carried-over", "elected", "recognised", "refused", "ended"]
     by: str
+    ended_on: date | None = field(default=None, kw_only=True)
+    """The first day out of office, if the term was ended."""
+
+    @property
+    def is_in_office(self) -> bool:
+        """Whether the authority has neither refused the unit nor ended its term."""
+        return self.status not in {"refused", "ended"}
 
 
 @dataclass(frozen=True)
@@ -389,6 +397,57 @@ class Frame:
     """The grants to record on a unit's behalf, and the authors of the items that the service decides."""
     opened_at: datetime | None = field(default=None, compare=False)
     """When the year was first opened. Withdrawing the opening does not reset it."""
+
+    def _with_officer(self, office: str, officer: Officer) -> Frame:
+        frame = replace(self, appointments=(*self.appointments, (office, officer)))
+        if office == "chair":
+            return replace(frame, chair=officer)
+        last, further = frame.deputy, frame.further
+        if last is None or last.unit == officer.unit:
+            return replace(frame, deputy=officer)
+        if officer.status in {"recognised", "refused", "ended"} and any(
+            deputy.unit == officer.unit for deputy in further
+        ):
+            changed = tuple(
+                officer if deputy.unit == officer.unit else deputy for deputy in further
+            )
+            return replace(frame, further=changed)
+        others = tuple(deputy for deputy in further if deputy.unit != officer.unit)
+        return replace(frame, deputy=officer, further=(*others, last))
+
+    def _with_only(self, appointments: Iterable[tuple[str, Officer]]) -> Frame:
+        """Return a copy whose officers result from these *appointments* alone."""
+        frame = replace(self, chair=None, deputy=None, further=(), appointments=())
+        for office, officer in appointments:
+            frame = frame._with_officer(office, officer)
+        return frame
+
+    def _on(self, day: date) -> Frame:
+        """
+        Return this state without the terms' ends after *day*, and without the officers named for those seats.
+
+        A paper of an earlier day is entered, and corrected, in the name of that day's officers.
+        """
+        if not any(one.ended_on and day < one.ended_on for _, one in self.appointments):
+            return self
+        kept: list[tuple[str, Officer]] = []
+        unvacated = set()
+        for office, officer in self.appointments:
+            is_known = any((held, one.unit) == (office, officer.unit) for held, one in kept)
+            is_naming = officer.status in {"elected", "carried-over"}
+            if officer.ended_on and day < officer.ended_on:
+                unvacated.add(office)
+            elif office not in unvacated or (is_known and not is_naming):
+                kept.append((office, officer))
+        return self._with_only(kept)
+
+    def _ended_terms(self, *offices: str) -> frozenset[str]:
+        """Return the units whose term in one of these *offices* was ended, even if they have been named again."""
+        return frozenset(
+            officer.unit
+            for office, officer in self.appointments
+            if officer.status == "ended" and office in offices
+        )
 
     @property
     def closed(self) -> bool:
@@ -529,8 +588,16 @@ def acting_chair(
     If the chair's unit has ended or left the cluster, the deputy acts immediately. From *version* 2 of the
     decision rules, the deputy also acts when there is no chair. If both are gone, the successor of one of
     them acts.
+
+    The deputy also acts for a chair whose term was ended. The previous year's officers then do not return.
     """
-    if version >= CHAIR_SUCCESSION_SINCE:
+    frame = frame._on(day)
+    before = before._on(day)
+    if (
+        version >= CHAIR_SUCCESSION_SINCE
+        or frame._ended_terms("chair")
+        or before._ended_terms("chair")
+    ):
         return _acting_chair_v2(registry, frame, before, day, version)
     chair = frame.chair
     if chair is None or chair.status == "refused":
@@ -555,19 +622,22 @@ def _acting_chair_v2(
     first member that is the only successor of one of them.
     """
     current_chair, regulation = frame.chair, regulation_in_force(registry, frame)
+    outgoing_chair = before.chair
+    if frame._ended_terms("chair"):
+        outgoing_chair = None
     chairs: tuple[Officer | None, ...] = (current_chair,)
     if current_chair is None or current_chair.status == "refused":
-        chairs = (before.chair,)
+        chairs = (outgoing_chair,)
     elif (
         current_chair.status == "elected"
         and regulation is not None
         and regulation.acting == "outgoing"
     ):
-        chairs = (before.chair, current_chair)
+        chairs = (outgoing_chair, current_chair)
     officers = [
         officer.unit
         for officer in (*chairs, _current_deputy(frame, before))
-        if officer is not None and officer.status != "refused"
+        if officer is not None and officer.is_in_office
     ]
     members = active_members(registry, frame, day, version)
     officers += _earlier_deputies_in_office(
@@ -592,8 +662,8 @@ def acting_deputy(
     If no deputy was elected, the deputy of the previous year (*before*) stays in office as long as that
     year's chair does.
     """
-    deputy = _current_deputy(frame, before)
-    if deputy is None or deputy.status == "refused":
+    deputy = _current_deputy(frame._on(day), before._on(day))
+    if deputy is None or not deputy.is_in_office:
         return None
     return deputy.unit if deputy.unit in active_members(registry, frame, day, version) else None
 
@@ -610,7 +680,7 @@ def acting_deputies(
 ) -> tuple[str, ...]:
     """Return every unit that has the role of deputy on *day*, in order of appointment."""
     members = active_members(registry, frame, day, version)
-    in_office = _cycle_of_current_deputies(frame, before)
+    in_office = _cycle_of_current_deputies(frame._on(day), before._on(day))
     earlier = _earlier_deputies_in_office(registry, in_office, members)[::-1]
     latest = acting_deputy(registry, frame, before, day, version)
     if latest is None:
@@ -626,7 +696,7 @@ def _earlier_deputies_in_office(
     in_office = [
         officer.unit
         for officer in reversed(frame.further)
-        if officer.status != "refused" and officer.unit in members
+        if officer.is_in_office and officer.unit in members
     ]
     return tuple(in_office[: registry.organised(frame.cluster, frame.year).deputies - 1])
 
@@ -640,7 +710,9 @@ def _current_deputy(frame: Frame, before: Frame) -> Officer | None:
     deputy, chair = frame.deputy, frame.chair
     if deputy is None or deputy.status == "refused":
         outgoing = chair is None or chair.status == "refused"
-        deputy = before.deputy if outgoing else None
+        if outgoing and not frame._ended_terms("chair", "deputy"):
+            return before.deputy
+        return None
     return deputy
 
 

@@ -500,6 +500,7 @@ class Phrase(PhraseEnum):
     ELECTED = "elected", "được bầu"
     RECOGNISED = "recognised", "được công nhận"
     REFUSED = "refused", "không được công nhận", "not recognised"
+    TERM_ENDED = "ended", "đã thôi giữ chức danh", "term ended"
     OFFICE_ELECTED = "elected {word}", "{word} được bầu"
     NO_OFFICER = "no {word}", "chưa có {word}"
     RECOGNITION_REFUSED_TO = "recognition-refused {word}", "quyết định không công nhận {word}", "recognition refused to the {word}"

@@ -42,6 +42,7 @@ _OWN_WORDING: Final = {
     "file-taken-down": "take down the file",
     "membership-started": "add a member",
     "officer-carried-over": "enter the current officer",
+    "officer-term-ended": "end an officer's term",
     "participation-registered": "register for the year",
     "period-reported": "submit the periodic report",
     "points-deducted": "deduct points",

@@ -165,6 +165,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "elected": ("được bầu", "elected"),
         "recognised": ("được công nhận", "recognised"),
         "refused": ("không được công nhận", "not recognised"),
+        "ended": ("đã thôi giữ chức danh", "term ended"),
     },
     "ballot state": {
         "open": ("Đang mở", "Open"),

@@ -1,6 +1,6 @@
 // Written by `make golden`: the newest judge version, and each event type with its Vietnamese name.
 
-export const NEWEST_JUDGE = 9;
+export const NEWEST_JUDGE = 10;
 export const EVENT_NAMES = new Map([
   ["thidua.ballots.attendance-recorded.v1", "điểm danh"],
   ["thidua.ballots.award-decided.v1", "tặng khen thưởng"],
@@ -50,6 +50,7 @@ export const EVENT_NAMES = new Map([
   ["thidua.ballots.officer-carried-over.v1", "giữ vai trò từ năm trước"],
   ["thidua.ballots.officer-election-annulled.v1", "hủy kết quả bầu Cụm trưởng, Cụm phó"],
   ["thidua.ballots.officer-recognised.v1", "công nhận Cụm trưởng, Cụm phó"],
+  ["thidua.ballots.officer-term-ended.v1", "cho thôi làm Cụm trưởng, Cụm phó"],
   ["thidua.ballots.outcome-decided.v1", "kết quả bỏ phiếu"],
   ["thidua.ballots.partially-decrypted.v1", "giải mã một phần"],
   ["thidua.ballots.proceedings-recorded.v1", "ghi thảo luận và kết luận"],

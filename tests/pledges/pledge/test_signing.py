@@ -167,6 +167,20 @@ def test_a_chair_that_was_refused_recognition_opens_nothing() -> None:
     assert story.due(at="2020-03-18 09:00") == []
 
 
+def test_the_deputy_opens_the_pledge_after_the_chairs_term_was_ended() -> None:
+    story = registry()
+    story.given("2020-01-10 08:00", MINISTRY, u.CycleOpened())
+    story.given("2020-01-10 08:00", MINISTRY, carried("chair", "LCH"))
+    story.given("2020-01-10 08:00", MINISTRY, carried("deputy", "LCA"))
+    ended = b.OfficerTermEnded(
+        office="chair", unit="LCH", ended_on=date(2020, 3, 18), decision="QĐ 6", reason="Xin thôi"
+    )
+    story.given("2020-03-18 08:00", MINISTRY, ended)
+    story.given("2020-03-18 09:00", "/units/LCA", draft())
+    (opening,) = story.due(at="2020-03-18 09:00")
+    assert opening.chair == "LCA"
+
+
 def test_a_pledge_is_opened_in_no_cluster_without_members() -> None:
     story = opened_year()
     accept(story, AT, CHAIR, draft())

@@ -5,6 +5,8 @@ from datetime import timedelta
 from tests.rules.troubled.founding import unit_names
 from tests.rules.troubled.record import NAMES, NEW_NAME
 
+ENDINGS = ("ended chair", "ended deputy", "ended term among several deputies")
+
 
 def draw_changes(year):
     """Return the number of the day on which each change is entered. Day 380 is after the year's end."""
@@ -22,6 +24,27 @@ def change_registry(year, changes, number):
     for change, entered in changes.items():
         if entered == number:
             change(year, year.record.day(number + year.rng.choice((-3, 0, 3))))
+
+
+def end_term(year, seed):
+    """End an officer's term in three years out of four, unless nobody would be left to lead."""
+    record = year.record
+    year.go_to(50)
+    officers = record.officers()
+    if seed % 4 == 3 or len(officers) < 2:
+        return
+    unit = officers[seed % len(officers)]
+    office = "deputy"
+    if unit == record.chair:
+        office = "chair"
+    ending = {"office": office, "unit": unit, "decision": "15/QĐ-SYT", "reason": "Xin thôi"}
+    year.enter("SYT", "officer-term-ended", ended_on=record.today, **ending)
+    record.ended[unit] = record.day(47)
+    correction = {"correction": "Sai ngày"}
+    year.enter("SYT", "officer-term-ended", correction, ended_on=record.ended[unit], **ending)
+    year.reached.add(f"ended {office}")
+    if len(set(officers) - {record.chair}) > 1:
+        year.reached.add("ended term among several deputies")
 
 
 def _join(year, day):

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from tests.rules.troubled import api, forms, founding, pages, papers, stages, sums
-from tests.rules.troubled.changes import change_registry, draw_changes
+from tests.rules.troubled.changes import change_registry, draw_changes, end_term
 from tests.rules.troubled.offered.inspection import play_and_inspect
 from tests.rules.troubled.offered.walk import OfferedYear
 from tests.rules.troubled.record import NAMES
@@ -63,6 +63,7 @@ def play_stages(year, seed):
     founding.sign_earlier_pledge(year)
     founding.open_year(year)
     stages.register(year)
+    end_term(year, seed)
     change_registry(year, changes, 60)
     change_registry(year, changes, 140)
     points = [_check_today(year, papers.OF_OPENING)]

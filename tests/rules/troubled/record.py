@@ -36,6 +36,7 @@ class Record:
     chair: str = ""
     deputies: list = field(default_factory=list)
     refused: dict = field(default_factory=dict)
+    ended: dict = field(default_factory=dict)
     report_deadlines: dict = field(default_factory=dict)
     salaries: dict = field(default_factory=dict)
     registered: dict = field(default_factory=dict)
@@ -89,7 +90,7 @@ class Record:
         return [
             unit
             for unit in (self.chair, *reversed(self.deputies))
-            if unit in self.members(day) and day < self.refused.get(unit, date.max)
+            if unit in self.members(day) and day < (self.refused | self.ended).get(unit, date.max)
         ]
 
     def heir(self, unit):

@@ -4,6 +4,7 @@ from functools import cache
 
 import pytest
 
+from tests.rules.troubled.changes import ENDINGS
 from tests.rules.troubled.playing import play_staged
 from tests.rules.troubled.statements import Fact, Sum
 from tests.rules.troubled.year import TROUBLES
@@ -23,7 +24,9 @@ def test_readers_agree_with_the_judges(seed):
 
 
 def test_the_fixed_years_have_every_trouble():
-    assert {trouble for seed in range(YEARS) for trouble in played(seed).reached} == set(TROUBLES)
+    reached = {trouble for seed in range(YEARS) for trouble in played(seed).reached}
+
+    assert reached == {*TROUBLES, *ENDINGS}
 
 
 def test_the_fixed_years_recompute_every_kind_of_figure():

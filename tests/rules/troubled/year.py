@@ -12,6 +12,7 @@ from tests.rules.troubled.record import CYCLE, YEAR, Record
 from tests.rules.troubled.statements import UnreadableError
 from tests.snapshots.log import Log
 from thidua.clock import LOCAL
+from thidua.deciding.judge_versions import NEWEST
 
 _STEP = timedelta(seconds=10)
 TROUBLES = (
@@ -59,7 +60,7 @@ class Comparison(NamedTuple):
 class Year:
     """The year of one seed. ``reached`` has the troubles, event types and kinds of paper that have been played."""
 
-    def __init__(self, seed, folder, troubles=None):
+    def __init__(self, seed, folder, troubles=None, judge_version=NEWEST):
         self.rng = Random(seed)
         self._troubles = {trouble for trouble in TROUBLES if self.rng.random() < 0.85}
         if troubles is not None:
@@ -71,7 +72,7 @@ class Year:
             first_day = date(YEAR, 9, 1)
         self.record = Record(first_day, today=first_day)
         self.go_to(-350)
-        self.log = Log(folder, self.now)
+        self.log = Log(folder, self.now, judge_version)
         self.outlets = Outlets(self.log, folder, lambda: self.now)
 
     @property

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date
 from decimal import Decimal
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -312,7 +313,8 @@ def test_each_correction_makes_the_next_version_for_the_units_of_the_first() -> 
     assert set(totals(story)) == set(year.UNITS)
 
 
-def test_the_years_before_tell_who_was_chair_longest_ago() -> None:
+@pytest.mark.parametrize("was_replaced", [False, True])
+def test_the_years_before_tell_who_was_chair_longest_ago(was_replaced: bool) -> None:
     """Two units of equal points, of which Lạng Sơn led the cluster before Hà Giang did."""
     rules = upcast(year.rulebook(ties=(TieRuleV2(by="led-longest-ago"),)))
     assert isinstance(rules, u.RulebookAdoptedV2)
@@ -322,6 +324,16 @@ def test_the_years_before_tell_who_was_chair_longest_ago() -> None:
             office="chair", unit=unit, elected_on=date(led - 1, 11, 21), basis="Biên bản"
         )
         story.given("2020-11-01 08:00", year.MINISTRY, carried, f"BVHTTDL/BGPB/{led}")
+    if was_replaced:
+        ended = b.OfficerTermEnded(
+            office="chair",
+            unit="HGI",
+            ended_on=date(2019, 6, 1),
+            decision="QĐ 7",
+            reason="Xin thôi",
+        )
+        for data in (ended, carried.model_copy(update={"unit": "SLA"})):
+            story.given("2020-11-01 08:00", year.MINISTRY, data, "BVHTTDL/BGPB/2019")
     for unit in ("HGI", "LSN"):
         own = year.sheet("LSN").model_copy(update={"unit": unit})
         accept(story, "2020-11-02 09:00", f"/units/{unit}", own)

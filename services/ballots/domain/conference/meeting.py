@@ -479,7 +479,9 @@ def _available_open_or_take_over_actions(
     opened = b.ConferenceOpened(conference=name, chair_absent=absent)
     yield Offer(opened, subject, frozenset(input_fields), conference.starts, is_required=is_chair)
     takeover = b.ConferenceTakenOver(conference=name, chair_absent=absent)
-    yield Offer(takeover, subject, frozenset(input_fields))
+    is_unfinished = conference.state == "open" or conference.minuted_at is None
+    is_stalled = is_unfinished and conference.presiding in context.former_officers
+    yield Offer(takeover, subject, frozenset(input_fields), is_required=is_chair and is_stalled)
 
 
 def _available_agenda_actions(conference: Conference, context: EventContext) -> Iterator[Offer]:

@@ -97,7 +97,8 @@ def _check_publisher_may_resolve_tie(
             return _wrong_role_refusal(context, Phrase.CHAIR, Phrase.DEPUTY)
         if tied.left_to == "lots":
             return state_fault(Phrase.LOTS_ARE_DRAWN, Phrase.DECISION_OF_THE_CONFERENCE)
-        officers = [officer for officer in (cycle.frame.chair, cycle.frame.deputy) if officer]
+        named = (cycle.frame.chair, cycle.frame.deputy)
+        officers = [officer for officer in named if officer and officer.status != "ended"]
         deputies = more_deputies(context.registry, cycle.frame, context.day, context.version)
         leading = (*(officer.unit for officer in officers), *deputies, context.acting)
         tied_officer = next((unit for unit in leading if unit in tied.among), None)

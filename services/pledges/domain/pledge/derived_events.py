@@ -121,7 +121,8 @@ def _pledge_opening_events(
     day = draft.stated or day
     members = pledge_members(registry, frame, day, version)
     chair: str | None = officer.unit
-    if version >= CHAIR_SUCCESSION_SINCE and chair not in members:
+    has_departed = version >= CHAIR_SUCCESSION_SINCE and chair not in members
+    if has_departed or not officer.is_in_office:
         chair = acting_chair(registry, frame, before, day, version)
     if not members or chair is None:
         return ()

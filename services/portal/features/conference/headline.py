@@ -114,7 +114,7 @@ def choose_headline(
             return Headline(title=item.title, awaited=_awaited_by(screen, secret), secret=secret)
     if item.key == PLEDGE:
         return Headline(title=item.title, awaited=offices_awaited_by_pledge(screen))
-    return Headline(title=item.title, awaited=[*filter(None, [screen.conference.presiding])])
+    return Headline(title=item.title, awaited=[*filter(None, [screen.leader])])
 
 
 def _awaited_by(screen: Screen, secret: SecretProgress) -> Sequence[str]:

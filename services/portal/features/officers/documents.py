@@ -78,14 +78,13 @@ def _with_recorded_decision(data: DocumentData, officers: list[OfficerStep]) -> 
 
 
 def _officers_to_recognise(data: DocumentData) -> list[OfficerStep]:
-    """Return the officers, and those who left after their recognition, unless a later appointment calls for a new decision."""
+    """Return the officers, and those who left office after their recognition, unless a later appointment calls for a new decision."""
     officers = read_officers(data.read, data.cycle)
     holders = [*officers.holders("chair"), *officers.holders("deputy")]
-    appointments = (
-        step for step in officers.history if step.status not in {"recognised", "refused"}
-    )
+    steps = [step for step in officers.history if step.status != "ended"]
+    appointments = (step for step in steps if step.status not in {"recognised", "refused"})
     last_appointment = max((step.position for step in appointments), default=0)
-    newest = {(step.office, step.unit): step for step in officers.history}
+    newest = {(step.office, step.unit): step for step in steps}
     named = (
         step
         for step in newest.values()

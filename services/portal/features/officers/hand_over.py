@@ -57,9 +57,9 @@ class HandOver:
         return [(seat.office, seat.officer) for seat in self._seats]
 
     @property
-    def departed(self) -> list[str]:
-        """The officers' units that have since merged, ended or left the cluster."""
-        return [seat.officer.unit for seat in self._seats if seat.has_departed]
+    def vacated(self) -> list[Officer]:
+        """The officers whose units have since merged, ended or left the cluster, or whose terms were ended."""
+        return [seat.officer for seat in self._seats if seat.is_vacated]
 
     @property
     def named_chair(self) -> str | None:
@@ -67,8 +67,8 @@ class HandOver:
 
     @cached_property
     def chair(self) -> str | None:
-        """The unit that leads the year: its chair or, if that has departed, whoever acts in its place."""
-        if self.named_chair not in self.departed:
+        """The unit that leads the year: its chair or, if that has vacated its seat, whoever acts in its place."""
+        if self.frame.chair not in self.vacated:
             return self.named_chair
         return self._request.ledger.officers(self.cycle, local_day(self._request.now)).chair
 
@@ -99,7 +99,7 @@ class HandOver:
         return [
             (office, holder)
             for office, holder in self.officers
-            if holder.status == "elected" and holder.unit not in self.departed
+            if holder.status == "elected" and holder not in self.vacated
         ]
 
     def is_elected(self, unit: str) -> bool:
@@ -183,7 +183,7 @@ class HandOver:
             return True
         if (
             self.has_new_chair
-            or self.departed
+            or self.vacated
             or any(self.is_elected(holder.unit) for _, holder in self.officers)
         ):
             return True

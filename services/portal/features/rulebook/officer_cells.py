@@ -88,7 +88,9 @@ def _is_voted_again(year: YearEditor, office: str) -> bool:
 
 def _holders(year: YearEditor, cycle: str) -> dict[tuple[str, int], str]:
     """Return a year's officers by office and order of appointment, so that each stays in the cell that named it."""
-    seats = [seat for seat in year.request.ledger.seats(cycle, year.today) if not seat.is_refused]
+    seats = [
+        seat for seat in year.request.ledger.seats(cycle, year.today) if seat.officer.is_in_office
+    ]
     return {
         (office, place): seat.officer.unit
         for office in ("chair", "deputy")

@@ -130,8 +130,8 @@ def offices_to_elect_again(read: ReadSnapshot, cycle: str) -> list[str]:
     is_refused = {
         step.office: step.status == "refused"
         for step in read_officers(read, cycle).history
-        # One deputy's recognition does not fill the other's seat.
-        if step.status != "recognised"
+        # One deputy's recognition or resignation does not fill the other's seat.
+        if step.status not in {"recognised", "ended"}
     }
     offices = [office for office in is_refused if is_refused[office]]
     if offices and acting_officers(read, cycle).chair is None:

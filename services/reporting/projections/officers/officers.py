@@ -1,4 +1,4 @@
-"""The read model of each year's chair and deputies: when they were elected or appointed, and recognised or refused."""
+"""The read model of each year's chair and deputies: when they were elected or appointed, recognised or refused, and when a term was ended."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.registry.members import read_registry
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
-from thidua.deciding._officers import named_seats
+from thidua.deciding._officers import STATUS_AFTER, OfficerDecision, named_seats
 from thidua.deciding.evolve import with_officer
 from thidua.deciding.registry import Frame, Officer
 
@@ -50,7 +50,7 @@ officer_steps = define_table(
     event_hash_column(),
 )
 
-OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 3, officer_steps)
+OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 4, officer_steps)
 
 
 @OFFICERS.on(b.OfficerCarriedOver)
@@ -107,6 +107,14 @@ def _on_recognition_refused(
     )
 
 
+@OFFICERS.on(b.OfficerTermEnded)
+def _on_term_ended(entry: ProjectedEntry, data: b.OfficerTermEnded, rows: BufferedRows) -> None:
+    on = format_log_time(data.ended_on)
+    _put_officer_status_change(
+        entry, rows, entry.subject, data.office, data.unit, "ended", on=on, basis=data.decision
+    )
+
+
 @OFFICERS.on(b.OfficerElectionAnnulled, fills=False)
 def _on_election_annulled(
     entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: BufferedRows
@@ -116,25 +124,12 @@ def _on_election_annulled(
     )
 
 
-@OFFICERS.on_withdrawn(b.OfficerCarriedOver)
-def _on_appointment_withdrawn(
-    entry: ProjectedEntry, item: b.OfficerCarriedOver, rows: BufferedRows
+@OFFICERS.on_withdrawn(*STATUS_AFTER)
+def _on_decision_withdrawn(
+    entry: ProjectedEntry, item: OfficerDecision, rows: BufferedRows
 ) -> None:
-    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "carried-over")
-
-
-@OFFICERS.on_withdrawn(b.OfficerRecognised)
-def _on_recognition_withdrawn(
-    entry: ProjectedEntry, item: b.OfficerRecognised, rows: BufferedRows
-) -> None:
-    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "recognised")
-
-
-@OFFICERS.on_withdrawn(b.RecognitionRefused)
-def _on_recognition_refusal_withdrawn(
-    entry: ProjectedEntry, item: b.RecognitionRefused, rows: BufferedRows
-) -> None:
-    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "refused")
+    status = STATUS_AFTER[type(item)]
+    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, status)
 
 
 def _status_change_positions_since(
@@ -212,8 +207,8 @@ class Officers:
 
     ``chair`` and ``deputy`` are ``None`` while the office is vacant. ``deputy`` is the most recently
     appointed deputy, and ``deputies`` lists all of them in order of appointment. A unit that left or
-    merged before the year ended is only in ``history``. One that the authority refused to recognise has the
-    status ``refused``.
+    merged before the year ended is only in ``history``, and so is one whose term was ``ended``. One that the
+    authority refused to recognise has the status ``refused``.
     """
 
     cycle: str
@@ -230,7 +225,7 @@ class Officers:
 
 
 def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
-    """Return the chair and deputies that were named for a cycle, without those that have departed."""
+    """Return the chair and deputies that were named for a cycle, without those that have vacated their seats."""
     frame = read_officers_as_cycle_state(read, cycle)
     registry = read_registry(read, cycle)
     leadership = registry.organised(frame.cluster, frame.year).leadership
@@ -239,7 +234,7 @@ def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
     ]
     newest = {(step.office, step.unit): step for step in history}
     seats = named_seats(registry, frame, snapshot_day(read))
-    named = [newest[seat.office, seat.officer.unit] for seat in seats if not seat.has_departed]
+    named = [newest[seat.office, seat.officer.unit] for seat in seats if not seat.is_vacated]
     latest = {step.office: step for step in named}
     deputies = [step for step in named if step.office == "deputy"]
     return Officers(cycle, frame.year, latest.get("chair"), latest.get("deputy"), history, deputies)

@@ -15,6 +15,7 @@ from thidua.clock import to_ms
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TieRule, TieStepV2
 from thidua.deciding import View
+from thidua.deciding._officers import has_chaired
 from thidua.deciding._points import points_of, sum_for_unit, sum_points_by_group
 from thidua.deciding._rule_versions import (
     DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE,
@@ -86,7 +87,7 @@ def scoring_version(view: View[Cycle], subject: str) -> int:
 def _last_year_as_chair(frame: Frame, view: View[Cycle], unit: str) -> int:
     """Return the last year in which *unit* chaired the cluster, or 0 if it never did."""
     while frame.opened or frame.chair is not None:
-        if frame.chair is not None and frame.chair.status != "refused" and frame.chair.unit == unit:
+        if has_chaired(frame, unit):
             return frame.year
         frame = view.cycle(frame.before).frame
     return 0

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import ClassVar, Literal
+from typing import ClassVar, Final, Literal
 
 from thidua.contracts._about import About
-from thidua.contracts._remedy import ALWAYS, AUTHORITY, UNTIL_YEAR_CLOSED, Bilingual, Remedy
+from thidua.contracts._remedy import AUTHORITY, Bilingual, Remedy
 from thidua.contracts.base import (
     Code,
     Count,
@@ -19,8 +19,13 @@ from thidua.contracts.base import (
     Year,
     next_year,
 )
+from thidua.words._field_words import FieldWords
 
 Office = Literal["chair", "deputy"]
+_UNTIL_REFILLED: Final = Bilingual(
+    "Đính chính bất cứ lúc nào; rút lại khi chưa có đơn vị thay thế và đơn vị đó không giữ chức danh còn lại.",
+    "Correct it at any time; withdraw it while the office has not been filled again and the unit does not hold the other office.",
+)
 
 
 class OfficerCarriedOver(EventData):
@@ -48,7 +53,10 @@ class OfficerCarriedOver(EventData):
                 key=("office", "unit"),
                 correctable=True,
                 withdrawn_by=AUTHORITY,
-                until=UNTIL_YEAR_CLOSED,
+                until=Bilingual(
+                    "Đến khi năm thi đua kết thúc; chỉ rút lại được khi đơn vị chưa được cho thôi chức danh.",
+                    "Until the year is closed; it cannot be withdrawn once the unit's term has been ended.",
+                ),
                 effect=Bilingual(
                     "Rút lại thì đơn vị thôi giữ chức danh, kể cả khi đã được công nhận; các việc đơn vị đã làm vẫn có giá trị.",
                     "After a withdrawal, the unit no longer holds the office, even if it was recognised; what it did meanwhile stays valid.",
@@ -148,7 +156,10 @@ class OfficerRecognised(EventData):
                 key=("office", "unit"),
                 correctable=True,
                 withdrawn_by=AUTHORITY,
-                until=ALWAYS,
+                until=Bilingual(
+                    "Đính chính bất cứ lúc nào; rút lại khi đơn vị chưa được cho thôi chức danh.",
+                    "Correct it at any time; withdraw it unless the unit's term has been ended.",
+                ),
                 effect=Bilingual(
                     "Rút lại thì đơn vị lại chờ được công nhận.",
                     "After a withdrawal, the officer awaits recognition again.",
@@ -179,10 +190,7 @@ class RecognitionRefused(EventData):
                 key=("office", "unit"),
                 correctable=True,
                 withdrawn_by=AUTHORITY,
-                until=Bilingual(
-                    "Đính chính bất cứ lúc nào; rút lại khi chưa có đơn vị thay thế và đơn vị đó không giữ chức danh còn lại.",
-                    "Correct it at any time; withdraw it while the office has not been filled again and the unit does not hold the other office.",
-                ),
+                until=_UNTIL_REFILLED,
                 effect=Bilingual(
                     "Rút lại thì đơn vị lại chờ được công nhận.",
                     "After a withdrawal, the officer awaits recognition again.",
@@ -190,4 +198,40 @@ class RecognitionRefused(EventData):
             ),
             answers=(ChairElected, DeputyElected),
             shared_fields=("unit",),
+        )
+
+
+class OfficerTermEnded(EventData):
+    """
+    The authority ends the term of this year's chair or of a deputy, for example after a resignation.
+
+    *ended_on* is the unit's first day out of office. It stays a member, and what it did in office stays valid.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.officer-term-ended.v1"
+    SINCE: ClassVar[int] = 10
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    office: Office
+    unit: Code
+    ended_on: date
+    decision: LegalBasis
+    reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cho thôi làm Cụm trưởng, Cụm phó",
+            vi="{who} cho {unit} thôi làm {office} từ ngày {ended_on} theo {decision}: {reason}",
+            en="{who} ended the term of {unit} as {office} from {ended_on} by {decision}: {reason}",
+            remedy=Remedy(
+                key=("office", "unit"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=_UNTIL_REFILLED,
+                effect=Bilingual(
+                    "Rút lại thì đơn vị giữ lại chức danh; các việc đơn vị khác đã làm thay vẫn có giá trị.",
+                    "After a withdrawal, the unit holds the office again; what another unit did in its place stays valid.",
+                ),
+            ),
+            labels={"ended_on": FieldWords("Thôi từ ngày", "First day out of office")},
         )

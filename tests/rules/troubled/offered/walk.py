@@ -17,13 +17,16 @@ from tests.rules.troubled.offered.history import History
 from tests.rules.troubled.offered.judges import Offers
 from tests.rules.troubled.record import NAMES, YEAR
 from tests.rules.troubled.year import StoryRefusedError, Year
-from tests.snapshots.log import AUTHORITY
+from tests.snapshots.log import AUTHORITY, FIRST_JUDGE_VERSION
 from tests.units.any_events import withdrawal_of
 from thidua.contracts import CONTRACTS
 from thidua.contracts.remedies import REMEDIES, identifying_fields
+from thidua.deciding.judge_versions import NEWEST
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
 
+FIXED_YEARS = 3
+"""The first seeds, which together have every setback. They keep their judge version, because a new offer redraws a year."""
 _LAST_DAY = 420
 _MOST_ROUNDS = 120
 _ATTEMPTS = 4
@@ -37,7 +40,10 @@ class OfferedYear(Year):
     """A year whose ``history`` has its recorded events, and whose ``offers`` are the current ones."""
 
     def __init__(self, seed, folder):
-        super().__init__(seed, folder)
+        judge_version = NEWEST
+        if seed < FIXED_YEARS:
+            judge_version = FIRST_JUDGE_VERSION
+        super().__init__(seed, folder, judge_version=judge_version)
         self.history = History()
         self._read = len(self.log.raw)
         self._planned = {}

@@ -30,7 +30,9 @@ def step_of_another(screen: Screen, title: str) -> Step:
     """Say who takes the step that the visitor cannot."""
     t = screen.t
     is_open = screen.conference.state == "open"
-    unit = screen.conference.presiding if is_open else screen.state.chair
+    unit = screen.state.chair
+    if is_open:
+        unit = screen.leader
     if unit is None:
         note = t(
             "Không còn đơn vị điều hành: cơ quan chủ trì giao một đơn vị làm Cụm trưởng.",
@@ -53,7 +55,7 @@ def step_of_another(screen: Screen, title: str) -> Step:
 def links_to_presiding(screen: Screen) -> list[Link]:
     """Lead a secretary who holds the authority's key to the presiding unit's screen, or first to a key for it."""
     year = screen.year
-    unit = screen.conference.presiding or screen.state.chair
+    unit = screen.leader or screen.state.chair
     if not year.is_authority or unit is None or screen.conference.state == "closed":
         return []
     if unit in screen.keyless:

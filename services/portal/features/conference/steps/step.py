@@ -129,8 +129,14 @@ class Screen:
             self.state.unused_name("hoi-nghi")
         )
         self.is_in_session = self.conference.state == "open"
+        self.leader = self.conference.presiding
+        """The presiding unit or, if its term was ended, the acting chair, which must take over."""
+        if self.leader in self.state.former_officers:
+            self.leader = self.state.chair
         self.presides = (
-            self.is_in_session and self.conference.presiding == self.code and not is_projected
+            self.is_in_session
+            and self.conference.presiding == self.code == self.leader
+            and not is_projected
         )
         self.keyless = members_without_keys(request.ledger, self.authority, self.state.members)
         self._tasks: dict[str, tuple[Task, ...]] = {}
