@@ -125,13 +125,13 @@ class Log:
             self._events[label] = data
 
     def activate(self, time, judge_version):
-        """Have all services decide by *judge_version* from now on."""
-        if judge_version == self.judge_version:
-            return
-        for service in SERVICES:
-            activation = {"service": service, "version": judge_version, "at_once": True}
-            self.publish(time, None, f"{AUTHORITY} judge-activated", activation)
-        self.judge_version = judge_version
+        """Activate each version up to *judge_version* for all services."""
+        while self.judge_version < judge_version:
+            version = self.judge_version + 1
+            for service in SERVICES:
+                activation = {"service": service, "version": version, "at_once": True}
+                self.publish(time, None, f"{AUTHORITY} judge-activated", activation)
+            self.judge_version = version
 
     def send(self, time, cycle, heading, fields, **attributes):
         """Sign and judge an event, and return the code of its refusal, if any."""

@@ -9,7 +9,7 @@ from tests.snapshots.queries import query_lines
 from tests.snapshots.readings import Readings
 from tests.snapshots.remedies import RowChanges
 from tests.snapshots.steps import read_additions, read_steps
-from thidua.deciding.judge_versions import NEWEST
+from thidua.contracts._declared import BY_WORD
 
 
 @dataclass
@@ -21,10 +21,11 @@ class Played:
     queries: str
     sentences: str
     additions: dict
+    """The text of each addition, or the error that stopped it."""
 
 
 async def play_years(folder):
-    """Play the years under their fixed judge version, and then the additions under the newest."""
+    """Play the years under their fixed judge version, and then each addition under that of its type."""
     steps = read_steps()
     log = Log(folder, start=steps[0][0])
     readings = Readings(log)
@@ -40,14 +41,18 @@ async def play_years(folder):
         additions={},
     )
     for name, added in read_additions().items():
-        log.activate(added[0][0], NEWEST)
-        changes.catch_up()
-        played.additions[name] = await _play_addition(log, changes, added)
+        try:
+            played.additions[name] = await _play_addition(log, changes, name, added)
+        except Exception as error:  # noqa: BLE001 - the addition's own test raises it
+            # If every test failed, --snapshot-update would delete all snapshots as unused.
+            played.additions[name] = error
     return played
 
 
-async def _play_addition(log, changes, steps):
+async def _play_addition(log, changes, name, steps):
     """Return the rows that the steps change, their sentences, and what they print, read and count."""
+    log.activate(steps[0][0], BY_WORD[name].SINCE)
+    changes.catch_up()
     start = len(log.raw)
     readings = Readings(log)
     await readings.play(steps)

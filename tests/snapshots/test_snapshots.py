@@ -59,8 +59,11 @@ def test_rows(played, reviewed, model):
 
 @pytest.mark.parametrize("name", read_additions())
 def test_addition(played, reviewed, name):
-    assert f".{name}.v" in played.additions[name], "publish an event of this type in its addition"
-    assert played.additions[name] == reviewed
+    text = played.additions[name]
+    if isinstance(text, Exception):
+        raise text
+    assert f".{name}.v" in text, "publish an event of this type in its addition"
+    assert text == reviewed
 
 
 async def test_staff_papers(tmp_path, reviewed):
