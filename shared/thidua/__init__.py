@@ -14,6 +14,7 @@ from thidua.former_names import FormerNames
 sys.meta_path.append(FormerNames)
 
 __all__ = [
+    "AsyncClient",
     "AuditReport",
     "Client",
     "Code",
@@ -41,6 +42,7 @@ __all__ = [
 if TYPE_CHECKING:
     from thidua import events, testing
     from thidua.cli._audit_log import AuditReport, audit_log
+    from thidua.client._async_client import AsyncClient
     from thidua.client._client import Client, connect
     from thidua.client._reading import ReadError, Reading
     from thidua.client._results import Dropped, Recorded, Refused, Rejected, Result, Waiting
@@ -54,6 +56,7 @@ else:
     # not see __getattr__, or they would accept a misspelt name.
     _EXPORTS = {
         "cli._audit_log": ("AuditReport", "audit_log"),
+        "client._async_client": ("AsyncClient",),
         "client._client": ("Client", "connect"),
         "client._reading": ("ReadError", "Reading"),
         "client._results": ("Dropped", "Recorded", "Refused", "Rejected", "Result", "Waiting"),

@@ -20,6 +20,7 @@ MISTAKES = {
     "state": ("thidua.Recorded", "thidua.Accepted"),
     "state_text": ("isinstance(result, thidua.Recorded)", 'result.state == "accepted"'),
     "result_field": ("result.position", "result.place"),
+    "not_awaited": ("cited = await client", "cited = client"),
     "waiting_as_recorded": ("return result.reason", "return str(result.position)"),
 }
 
@@ -47,7 +48,7 @@ def test_mypy_accepts_the_manual_and_finds_each_mistake(tmp_path, monkeypatch):
     assert faulty == MISTAKES.keys(), done.stdout + done.stderr
 
 
-def test_the_first_program_has_ten_statements_and_the_others_run():
+def test_the_first_program_has_ten_statements_and_the_others_run(tmp_path):
     first, *others = blocks(PAGES[0])
     assert sum(isinstance(node, ast.stmt) for node in ast.walk(ast.parse(first))) <= 10
     assert set(blocks(PAGES[1])) <= {first, *others}
@@ -55,5 +56,8 @@ def test_the_first_program_has_ten_statements_and_the_others_run():
     exec("\n".join(others), names)
     client = thidua.testing.FakeClient()
     assert names["sign_pledge"](client, "BO/CUM/2026") == "Recorded at position 1"
-    assert asyncio.run(names["submit"](client, "BO/CUM/2026", 1, "Thử")).position == 2
+    pdf = tmp_path / "bao-cao.pdf"
+    pdf.write_bytes(b"%PDF-1.7")
+    submitted = names["submit"](thidua.AsyncClient(client), "BO/CUM/2026", 1, pdf)
+    assert asyncio.run(submitted).position == 2
     names["test_a_report_survives_an_outage_and_a_refusal_is_noticed"]()

@@ -15,7 +15,7 @@ from thidua.former_names import MOVED
 pytestmark = pytest.mark.slow
 
 ENTRANCE = """
-AuditReport Client Code Dropped FormFaultsError IdUsedError ReadError Reading Recorded Refused RejectError Rejected Result
+AsyncClient AuditReport Client Code Dropped FormFaultsError IdUsedError ReadError Reading Recorded Refused RejectError Rejected Result
 RetryError StopError ThiduaError Trial Waiting audit_log connect events testing
 """
 ADDED = set()

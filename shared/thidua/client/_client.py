@@ -15,6 +15,7 @@ import httpx
 
 from thidua._language import both
 from thidua._network import CertificateError
+from thidua.client._call import on_cancellation, pause
 from thidua.client._holds import Hold
 from thidua.client._outgoing import EventId, Outgoing
 from thidua.client._reading import Reading, fetch_document
@@ -27,10 +28,12 @@ from thidua.client._results import (
     time_waited,
 )
 from thidua.client._trial import Trial, try_event
+from thidua.client._uploading import File, upload
 from thidua.client.door_client import DoorClient
 from thidua.client.feed import Feed, FeedEvent, FeedFilter, FeedUnavailableError
 from thidua.client.identity import NAMES, PROJECT_FILE, Identity, SettingValueError, find_identity
 from thidua.client.publisher_client import PublisherClient
+from thidua.client.uploads import EvidenceClient
 from thidua.client.validation import FormFault, FormFaultsError
 from thidua.contracts import EventData
 from thidua.errors import RejectError, RetryError, ThiduaError
@@ -42,6 +45,7 @@ if TYPE_CHECKING:
     from datetime import date
 
     from thidua.client.outbox import Item
+    from thidua.contracts.base import EvidenceV3
 
 _POLL_SECONDS: Final = 0.05
 _RESPONSE_SECONDS: Final = 2.0
@@ -111,7 +115,7 @@ def connect(
 
 class Client:
     """
-    A client that publishes through the outbox, reads the site's API and follows its feed.
+    A client that publishes through the outbox, uploads files, reads the site's API and follows its feed.
 
     Each call has its own connection, so threads and forked workers can share a client.
     """
@@ -122,6 +126,7 @@ class Client:
         self._identity = identity
         self._url = identity.url
         self._timeout = timeout
+        self._upload_patience = timeout
         # An unreadable key should stop a program at its start. A client that only reads needs none.
         if "key_file" in identity.values:
             identity.publisher()
@@ -139,7 +144,7 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """Close the connections of unfinished :meth:`follow` calls. Waiting events stay in the outbox."""
+        """End the running :meth:`follow` calls. The client stays usable, and waiting events stay in the outbox."""
         for feed in tuple(self._feeds):
             feed.close()
 
@@ -222,9 +227,45 @@ class Client:
                 # The wanted route may answer 404, which has no position, until the site has caught up.
                 self._read_position = fetch_document(door, "/v1/clusters", {})["position"]
                 if self._read_position < written:
-                    time.sleep(4 * _POLL_SECONDS)
+                    pause(4 * _POLL_SECONDS)
             document = fetch_document(door, path, query)
         return Reading(document.get("data", document), self._read_position >= written, document)
+
+    @_noting_remedy()
+    def upload(
+        self,
+        file: str | os.PathLike[str] | bytes,
+        subject: str,
+        *,
+        name: str | None = None,
+        criterion: str | None = None,
+        onbehalfof: str | None = None,
+    ) -> EvidenceV3:
+        """
+        Upload a file for the year *subject*, and return the ``Evidence`` with which an event cites it.
+
+        *file* is a path, or the content together with a *name*. Raise ``RejectError`` if the file is refused.
+        An upload has no outbox: after a ``RetryError``, repeat the call, which resumes it.
+        """
+        identity = self._identity._after_rotation()
+        store = EvidenceClient(
+            self._url,
+            identity.need("origin"),
+            identity.need("kid"),
+            identity.key(),
+            patience=self._upload_patience,
+            proof=self._proof,
+        )
+        store._transport = self._transport
+        store._timeout = self._timeout + _RESPONSE_SECONDS
+        return upload(
+            store,
+            File(file, name),
+            unit=onbehalfof or self.unit,
+            subject=subject,
+            criterion=criterion,
+            wait=self._timeout,
+        )
 
     def follow(
         self,
@@ -237,7 +278,8 @@ class Client:
         """
         Yield the recorded events after a cursor, in order; only those of *types*, if any are given.
 
-        If *wait* is true, wait for new events and through outages. Otherwise stop at the end of the feed.
+        If *wait* is true, wait for new events and through outages, until the client is closed. Otherwise stop
+        at the end of the feed.
         """
         wanted = FeedFilter([kind.word() for kind in types], clusters, units)
         with (
@@ -245,6 +287,7 @@ class Client:
             Feed(self._url, proof=self._proof, transport=self._transport) as feed,
         ):
             self._feeds.add(feed)
+            on_cancellation(feed.close)
             try:
                 yield from feed.follow(
                     after, wanted=wanted, wait=wait, on_retry=_raise_if_untrusted
@@ -264,6 +307,7 @@ class Client:
             partial(self._open_door, seconds), wait=math.ceil(self._timeout)
         )
         sender._trusts_receipts = True
+        sender.sleep = pause
         with closing(sender.door):
             yield sender
 
@@ -312,7 +356,7 @@ def _deliver(sender: PublisherClient, item: Item, deadline: float) -> str | None
         except LockedError:
             if time.monotonic() >= deadline:
                 return _ANOTHER_WORKER
-            time.sleep(_POLL_SECONDS)
+            pause(_POLL_SECONDS)
         except RetryError as error:
             return str(error)
         else:

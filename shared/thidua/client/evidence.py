@@ -12,7 +12,7 @@ import hashlib
 import json
 import unicodedata
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, Final, TypeVar
 
 from pydantic import Field, StringConstraints, ValidationError
 
@@ -170,18 +170,26 @@ def upload_of(path: Path, *, aud: str, unit: str, subject: str, exp: int) -> Upl
     Raises :class:`EvidenceFileError` if the file cannot be read, or if its name or the argument *unit* or
     *subject* is invalid.
     """
+    try:
+        size = path.stat().st_size
+        sha256 = sha256_of(path)
+    except OSError as error:
+        raise EvidenceFileError(path, error.strerror or str(error)) from None
     name = unicodedata.normalize("NFC", path.name)
+    return _upload_statement(
+        path, name=name, size=size, hash=sha256, aud=aud, unit=unit, subject=subject, exp=exp
+    )
+
+
+def _upload_statement(path: Path, *, name: str, size: int, **fields: Any) -> UploadStatement:
     if name_error := name_fault(name):
         raise EvidenceFileError(
             path, concat(both("tên tệp chưa được", "expected"), " ", name_error)
         )
+    if not size:
+        raise EvidenceFileError(path, both("tệp trống", "the file is empty"))
     try:
-        size, sha256 = path.stat().st_size, sha256_of(path)
-        return UploadStatement(
-            aud=aud, unit=unit, subject=subject, hash=sha256, size=size, name=name, exp=exp
-        )
-    except OSError as error:
-        raise EvidenceFileError(path, error.strerror or str(error)) from None
+        return UploadStatement(name=name, size=size, **fields)
     except ValidationError as error:
         first_error = error.errors(include_url=False, include_context=False)[0]
         raise EvidenceFileError(path, f"{first_error['loc'][0]}: {first_error['msg']}") from None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final, Protocol, Self
@@ -20,6 +19,7 @@ from thidua.client._answers import (
     read_answer,
 )
 from thidua.client._feed_event import FeedEvent, of_type
+from thidua.client._long_polls import LongPolls
 from thidua.client._retry_after import parse_retry_after
 from thidua.client.client_proof import ClientProof
 from thidua.errors import RejectError, RetryError, StopError
@@ -165,6 +165,7 @@ class Feed:
         self._http = httpx.Client(
             base_url=self.url, auth=proof.auth, transport=transport or Transport(proof.verify)
         )
+        self._polls = LongPolls(self._http)
 
     def __enter__(self) -> Self:
         """Return the client."""
@@ -175,8 +176,8 @@ class Feed:
         self.close()
 
     def close(self) -> None:
-        """Close the connection."""
-        self._http.close()
+        """Close the connection. A :meth:`follow` that waits in another thread ends at once."""
+        self._polls.close()
 
     def page(
         self, after: str = "0", *, wanted: FeedFilter = _EVERYTHING, limit: int = 100, wait: int = 0
@@ -195,7 +196,7 @@ class Feed:
             unit=list(wanted.units),
         )
         try:
-            response = self._http.get("/v1/feed", params=query, timeout=wait + _TIMEOUT_SECONDS)
+            response = self._polls.get("/v1/feed", query, wait + _TIMEOUT_SECONDS)
             document = read_answer(response, has_fields(*FeedPage.model_fields))
         except httpx.HTTPError as error:
             unavailable = FeedUnavailableError(self.url, str(error) or type(error).__name__)
@@ -230,11 +231,15 @@ class Feed:
         """
         Yield every matching event after a cursor, in log order.
 
-        If *wait* is true, the iterator never ends: it waits for new events, and retries while the server is
-        unavailable, calling *on_retry* each time. Otherwise it stops at the end of the log.
+        If *wait* is true, only :meth:`close` ends the iterator: it waits for new events, and retries while the
+        server is unavailable, calling *on_retry* each time. Otherwise it stops at the end of the log, and raises
+        :class:`FeedUnavailableError` if it is closed before it has fetched that.
         """
         for page in self.pages(after, wanted=wanted, wait=wait, on_retry=on_retry):
-            yield from page.events
+            for event in page.events:
+                if wait and self._polls.is_closed:
+                    return
+                yield event
 
     def pages(
         self,
@@ -258,9 +263,11 @@ class Feed:
             except FeedUnavailableError as error:
                 if not wait:
                     raise
+                if self._polls.is_closed:
+                    return
                 if on_retry is not None:
                     on_retry(error)
-                time.sleep(max(delay, min(error.seconds, _MAX_RETRY_AFTER_SECONDS)))
+                self._polls.pause(max(delay, min(error.seconds, _MAX_RETRY_AFTER_SECONDS)))
                 delay = min(2 * delay or 0.5, _MAX_RETRY_SECONDS)
                 continue
             yield page

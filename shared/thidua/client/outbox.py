@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, Any, Final
 from thidua._language import both
 from thidua._os_errors import os_reason
 from thidua._ownership import create_for_folder_owner
+from thidua.client._call import stop_if_cancelled
 from thidua.client._holds import is_signer_fault
 from thidua.client._outgoing import Outgoing
 from thidua.client.door_client import NoTypeError
@@ -220,32 +221,26 @@ class Outbox:
         corrects an earlier one. *paper* holds the extra attributes of an event that is entered from a paper
         document, as in :attr:`Item.paper`.
         """
-        service = service_of(wire_type)
-        if service is None:
-            raise NoTypeError(wire_type)
         event = Outgoing(event_id, wire_type, subject, data, correction, paper or {})
-        text = _encode_data(event)
+        [item] = self._queue_all([event], time, again=False)
+        return item
+
+    def _queue_all(self, events: Sequence[Outgoing], time: datetime, *, again: bool) -> list[Item]:
+        """Store all of *events* or, if one raises an error, none. With *again*, a dropped one is queued again."""
+        # Checked first, so that an invalid event does not create the outbox.
+        checked = [(event, _service_for(event), _encode_data(event)) for event in events]
+        items = []
         with self._store.changing() as connection:
-            if (item := _find_repeat(connection, event, text)) is not None:
-                return item
-            values = (
-                event_id,
-                wire_type,
-                subject,
-                text,
-                format_instant(time),
-                service,
-                State.QUEUED,
-                correction,
-                json.dumps(paper) if paper else None,
-            )
-            if correction is not None or paper:
-                connection.execute(f"PRAGMA user_version = {CORRECTIONS_VERSION}")
-            cursor = connection.execute(
-                "INSERT INTO events (id, type, subject, data, time, service, state, correction, paper) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                values,
-            )
-            return _load_item(connection, cursor.lastrowid or 0)
+            # Under the write lock, so that a cancelled call cannot queue its event behind a later call's.
+            stop_if_cancelled()
+            for event, service, text in checked:
+                item = _find_repeat(connection, event, text)
+                if item is None:
+                    item = _insert_item(connection, event, service, text, time)
+                elif again and item.state is State.DROPPED:
+                    item = _reopen_item(connection, item)
+                items.append(item)
+        return items
 
     def _check_queueable(self, event: Outgoing) -> Item | None:
         """Raise what :meth:`queue` would, without storing anything. Return the item that *event* repeats, if any."""
@@ -432,12 +427,7 @@ class Outbox:
         key.
         """
         with self._store.changing() as connection:
-            item = _load_item(connection, number)
-            receipt = item.answer if item.state in IN_LOG else None
-            _update_item(
-                connection, number, State.QUEUED if item.signed is None else State.SIGNED, receipt
-            )
-            return _load_item(connection, number)
+            return _reopen_item(connection, _load_item(connection, number))
 
     def confirm(self, kid: str, service: str) -> list[int]:
         """
@@ -482,6 +472,13 @@ class Outbox:
             ]
 
 
+def _service_for(event: Outgoing) -> str:
+    service = service_of(event.type)
+    if service is None:
+        raise NoTypeError(event.type)
+    return service
+
+
 def _encode_data(event: Outgoing) -> str:
     """Return the event's data as JSON; raise ``MalformedError`` if the event is too large."""
     text = json.dumps(event.data, ensure_ascii=False, separators=(",", ":"))
@@ -510,6 +507,43 @@ def _find_repeat(connection: sqlite3.Connection, event: Outgoing, text: str) -> 
     if item.state is not State.DROPPED:
         raise IdUsedError(event.id)
     return None
+
+
+def _insert_item(
+    connection: sqlite3.Connection, event: Outgoing, service: str, text: str, time: datetime
+) -> Item:
+    paper = None
+    if event.paper:
+        paper = json.dumps(event.paper)
+    if event.correction is not None or event.paper:
+        connection.execute(f"PRAGMA user_version = {CORRECTIONS_VERSION}")
+    values = (
+        event.id,
+        event.type,
+        event.subject,
+        text,
+        format_instant(time),
+        service,
+        State.QUEUED,
+        event.correction,
+        paper,
+    )
+    cursor = connection.execute(
+        "INSERT INTO events (id, type, subject, data, time, service, state, correction, paper) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        values,
+    )
+    return _load_item(connection, cursor.lastrowid or 0)
+
+
+def _reopen_item(connection: sqlite3.Connection, item: Item) -> Item:
+    receipt = None
+    if item.state in IN_LOG:
+        receipt = item.answer
+    state = State.SIGNED
+    if item.signed is None:
+        state = State.QUEUED
+    _update_item(connection, item.n, state, receipt)
+    return _load_item(connection, item.n)
 
 
 def _item_from_row(row: tuple[Any, ...]) -> Item:

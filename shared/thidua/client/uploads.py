@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import time
 from dataclasses import dataclass, field
+from functools import partial
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final
 
@@ -13,6 +14,7 @@ import httpx
 from thidua._language import both, message_of
 from thidua._network import Transport
 from thidua.client._answers import NoVerdictError, has_fields, read_answer
+from thidua.client._call import pause
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorUnreachableError, _unreachable
 from thidua.client.evidence import (
@@ -28,11 +30,14 @@ from thidua.errors import RejectError
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
     from pathlib import Path
 
     from thidua.client.evidence import UploadStatement
     from thidua.signing import SigningKey
+
+    _ReadRange = Callable[[int, int], Iterable[bytes]]
+    """A function that returns a file's bytes at an offset and of a size."""
 
 UPLOADS: Final = "/v1/evidence/uploads"
 TUS: Final = {"tus-resumable": "1.0.0"}
@@ -80,6 +85,9 @@ class EvidenceClient:
     """A callback that receives the reason for a stall, once per stall."""
     proof: ClientProof = field(default_factory=ClientProof)
     """The client credentials that the operator requires in addition to the signed statement."""
+    _transport: httpx.BaseTransport | None = field(default=None, init=False, repr=False)
+    _timeout: float = field(default=60.0, init=False, repr=False)
+    """The seconds for which a request of an upload may be silent."""
 
     def put(
         self,
@@ -96,15 +104,24 @@ class EvidenceClient:
         Raises :class:`NotTakenError` if the server rejects the file.
         """
         statement = upload_of(path, aud=self.origin, unit=unit, subject=subject, exp=0)
+        return self._put(statement, partial(_read_range, path), wait, on_progress)
+
+    def _put(
+        self,
+        statement: UploadStatement,
+        read: _ReadRange,
+        wait: float,
+        on_progress: Callable[[int, int], None],
+    ) -> dict[str, Any]:
         deadline = time.monotonic() + self.patience
-        with _connect(self.url, self.proof) as http:
+        with _connect(self.url, self.proof, self._timeout, self._transport) as http:
             while True:
                 created = self._request_with_retries(
                     http, statement, "POST", UPLOADS, {"upload-length": str(statement.size)}
                 )
                 upload_url = created.headers["location"]
                 try:
-                    self._upload_missing_parts(http, statement, upload_url, path, on_progress)
+                    self._upload_missing_parts(http, statement, upload_url, read, on_progress)
                     return self._wait_for_outcome(http, statement, upload_url, wait)
                 except NotTakenError as error:
                     # After a restart the door recognises a finished upload only by its file, and reports it
@@ -117,7 +134,7 @@ class EvidenceClient:
         http: httpx.Client,
         statement: UploadStatement,
         upload_url: str,
-        path: Path,
+        read: _ReadRange,
         on_progress: Callable[[int, int], None],
     ) -> None:
         """Upload the parts of the file that the server does not have yet."""
@@ -134,7 +151,7 @@ class EvidenceClient:
             if offset >= statement.size:
                 return
             try:
-                _require_success(self._send_part(http, statement, upload_url, path, offset))
+                _require_success(self._send_part(http, statement, upload_url, read, offset))
             except (httpx.HTTPError, NoVerdictError) as error:
                 self._pause_or_give_up(error, last_progress)
 
@@ -206,14 +223,14 @@ class EvidenceClient:
             ).json()
             if status["state"] in _FINAL_STATES or time.monotonic() > deadline:
                 return {"hash": statement.hash, **status}
-            time.sleep(0.25)
+            pause(0.25)
 
     def _send_part(
         self,
         http: httpx.Client,
         statement: UploadStatement,
         upload_url: str,
-        path: Path,
+        read: _ReadRange,
         offset: int,
     ) -> httpx.Response:
         """Send the next part of the file."""
@@ -225,7 +242,7 @@ class EvidenceClient:
         }
         return http.patch(
             upload_url,
-            content=_read_range(path, offset, size),
+            content=read(offset, size),
             headers=headers | self._signed_headers(statement),
         )
 
@@ -259,7 +276,7 @@ class EvidenceClient:
         unreachable = _unreachable(self.url, error)
         if unreachable.needs_attention or time.monotonic() - since > self.patience:
             raise unreachable from error
-        time.sleep(1.0)
+        pause(1.0)
 
     def _signed_headers(self, statement: UploadStatement | RequestStatement) -> dict[str, str]:
         exp = WallClock().now_ms() // 1000 + STATEMENT_SECONDS
@@ -267,10 +284,14 @@ class EvidenceClient:
         return {**TUS, "authorization": say(fresh, self.key, self.kid)}
 
 
-def _connect(url: str, proof: ClientProof, timeout: float = 60.0) -> httpx.Client:
-    return httpx.Client(
-        base_url=url, timeout=timeout, auth=proof.auth, transport=Transport(proof.verify)
-    )
+def _connect(
+    url: str,
+    proof: ClientProof,
+    timeout: float = 60.0,
+    transport: httpx.BaseTransport | None = None,
+) -> httpx.Client:
+    transport = transport or Transport(proof.verify)
+    return httpx.Client(base_url=url, timeout=timeout, auth=proof.auth, transport=transport)
 
 
 def _require_success(response: httpx.Response) -> httpx.Response:

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
+import threading
 from collections import deque
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
 import httpx
 
 from thidua.client.feed import FeedEvent, FeedFilter
+from thidua.client.uploads import UPLOADS
 from thidua.contracts import service_of
 from thidua.refusals import Code, problem
 from thidua.signing import parse_jws
@@ -16,6 +19,8 @@ from thidua.signing._trial import TRIAL_TYP
 from thidua.testing._feed_events import as_delivered
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from thidua.signing import ParsedJws
 
 
@@ -27,6 +32,9 @@ class FakeSite(httpx.BaseTransport):
         self.refusals: deque[dict[str, Any]] = deque()
         self.answers: dict[str, object] = {}
         self.recorded: list[FeedEvent[Any]] = []
+        self._feed: list[FeedEvent[Any]] = []
+        self._position = 0
+        self._lock = threading.Lock()
         self._receipts: dict[str, dict[str, Any]] = {}
         self._heads: dict[str | None, dict[str, object]] = {}
         self._cursor = "0"
@@ -35,8 +43,21 @@ class FakeSite(httpx.BaseTransport):
         if self.is_down:
             message = "simulated outage"
             raise httpx.ConnectError(message, request=request)
-        document = self._answer(request)
+        if request.url.path.startswith(UPLOADS):
+            return _answer_upload(request)
+        with self._lock:
+            document = self._answer(request)
         return httpx.Response(document.get("status", 200), json=document)
+
+    def deliver(self, build: Callable[[int], FeedEvent[Any]]) -> FeedEvent[Any]:
+        """Add to the feed the event that *build* returns for the next position."""
+        with self._lock:
+            document = json.loads(build(self._position + 1).to_json())
+            event: FeedEvent[Any] = FeedEvent.model_validate(document | {"previous": self._cursor})
+            self._position = event.position
+            self._feed.append(event)
+            self._cursor = event.cursor
+        return event
 
     def _answer(self, request: httpx.Request) -> dict[str, Any]:
         path = request.url.path
@@ -54,7 +75,7 @@ class FakeSite(httpx.BaseTransport):
             case ["feed"]:
                 return self._feed_page(request.url.params)
             case _ if path in self.answers or path == "/v1/clusters":
-                return {"data": self.answers.get(path, []), "position": len(self._receipts)}
+                return {"data": self.answers.get(path, []), "position": self._position}
             case _:
                 return {
                     **problem(Code.NOT_FOUND, path=path),
@@ -72,9 +93,10 @@ class FakeSite(httpx.BaseTransport):
         if event.hash in self._receipts:
             return self._receipts[event.hash]
         payload = json.loads(event.payload)
+        self._position += 1
         receipt = {
             **self._decide(event),
-            "position": len(self._receipts) + 1,
+            "position": self._position,
             "rx": payload["time"],
         }
         self._receipts[event.hash] = receipt
@@ -94,6 +116,7 @@ class FakeSite(httpx.BaseTransport):
             units=payload.get("onbehalfof") or payload["source"].rpartition("/")[2],
         )
         self.recorded.append(event)
+        self._feed.append(event)
         self._cursor = event.cursor
 
     def _feed_page(self, query: httpx.QueryParams) -> dict[str, Any]:
@@ -103,7 +126,18 @@ class FakeSite(httpx.BaseTransport):
         after = int(query["after"].replace("latest", self._cursor).partition("-")[0])
         events = [
             json.loads(event.to_json())
-            for event in self.recorded
+            for event in self._feed
             if event.position > after and wanted.matches(event)
         ]
         return {"events": events, "cursor": self._cursor, "more": False}
+
+
+def _answer_upload(request: httpx.Request) -> httpx.Response:
+    """Answer as a store that already has every file. An upload's address ends with the file's size."""
+    if request.method == "POST":
+        location = f"{UPLOADS}/{request.headers['upload-length']}"
+        return httpx.Response(HTTPStatus.CREATED, headers={"location": location})
+    size = request.url.path.rpartition("/")[2]
+    return httpx.Response(
+        HTTPStatus.OK, headers={"upload-offset": size}, json={"state": "recorded"}
+    )

@@ -1,0 +1,87 @@
+"""The manual's async program, against the demo."""
+
+import asyncio
+import hashlib
+import re
+import shlex
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import pytest
+
+import thidua
+from tests.docs.markdown_pages import ROOT, blocks
+from tests.shared.publishing.either_client import KINDS
+from tests.system.running_demo import running_demo
+
+pytestmark = pytest.mark.system
+
+[EXAMPLE] = [
+    block.text for block in blocks(ROOT / "docs" / "publishing.md") if "AsyncClient" in block.text
+]
+YEAR = "BVHTTDL/BGPB/2021"
+START = f"""
+import signal
+
+async def run():
+    stop = asyncio.Event()
+    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
+    await main(stop, {YEAR!r})
+
+asyncio.run(run())
+"""
+PDF = b"%PDF-1.7\nbao cao nam"
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    """Return Lào Cai's folder in a year whose ballot for the chair is still open."""
+    with running_demo(tmp_path_factory.mktemp("demo"), "--until", "136") as demo:
+        yield Path(shlex.split(demo.after("try one event"))[1])
+
+
+def close_the_ballot(folder):
+    authority = thidua.connect(
+        folder,
+        timeout=60,
+        source="/authorities/BVHTTDL",
+        kid="BVHTTDL/root",
+        key_file=folder.parent / "keys" / "BVHTTDL.pem",
+        outbox=folder / "authority",
+    )
+    advanced = thidua.events.ClockAdvanced.model_validate_json(
+        '{"to": "2020-11-21T10:00:00+07:00"}'
+    )
+    assert authority.publish(advanced, "BVHTTDL")
+
+
+def test_the_program_cites_its_upload_sees_the_election_and_stops_within_a_second(folder):
+    (folder / "bao-cao.pdf").write_bytes(PDF)
+    command = [sys.executable, "-u", "-c", f"import thidua\n{EXAMPLE}{START}"]
+    with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as program:
+        try:
+            assert program.stdout.readline().startswith("Recorded(event_id='report-1'")
+            close_the_ballot(folder)
+            assert re.fullmatch(r"chair elected: LCA \d+-\w+\n", program.stdout.readline())
+            asked = time.monotonic()
+            program.terminate()
+            assert program.wait(60) == 0
+            assert time.monotonic() - asked < 1
+        finally:
+            program.kill()
+    reports = thidua.connect(folder).follow(thidua.events.ReportSubmitted, wait=False)
+    [report] = (event for event in reports if event.id == "report-1")
+    assert [cited.sha256 for cited in report.data.evidence] == [hashlib.sha256(PDF).hexdigest()]
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_the_store_takes_bytes_of_several_parts_and_refuses_a_wrong_type(folder, kind):
+    client = KINDS[kind](thidua.connect(folder, timeout=60))
+    content = PDF + kind.encode() + bytes(9 << 20)
+    cited = asyncio.run(client.upload(content, YEAR, name="phu-luc.pdf"))
+    assert cited.bytes == len(content)
+    assert asyncio.run(client.upload(content, YEAR, name="phu-luc.pdf")) == cited
+    with pytest.raises(thidua.RejectError, match="EVIDENCE_TYPE"):
+        asyncio.run(client.upload(b"MZ not a document", YEAR, name="phu-luc.pdf"))
