@@ -6,13 +6,14 @@ import json
 import sys
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._language import Message, both, concat, english
+from thidua._language import both, concat, english, message_of
 from thidua._os_errors import os_reason
 from thidua.cli._dry_run import try_events
+from thidua.cli._event_file import ATTRIBUTES, FileEvent, UnreadableError, find_faults, parse_events
 from thidua.cli._follow import follow_events
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
@@ -36,16 +37,11 @@ from thidua.cli.answers import (
     note,
     show,
 )
-from thidua.client._outgoing import Outgoing
-from thidua.client._type_names import full_type
-from thidua.client.validation import FormFault, FormFaultsError, form_faults
+from thidua.client.validation import FormFaultsError
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
-from thidua.errors import MalformedError, RejectError, RetryError
-from thidua.refusals import CATALOGUE, Code
-from thidua.refusals.fact_words import _expectation
-from thidua.signing.strict_json import parse_payload
-from thidua.text import _composed
+from thidua.errors import RejectError, RetryError
+from thidua.refusals import Code
 from thidua.text_files import as_utf8, has_lost_letters
 
 if TYPE_CHECKING:
@@ -54,7 +50,6 @@ if TYPE_CHECKING:
 MAX_EVENTS = 1000
 """The maximum number of events in one file."""
 MOST_EVENTS = MAX_EVENTS  # the name in 0.2.0
-_ATTRIBUTES = ("correction", "onbehalfof", "document", "stated")
 
 app = typer.Typer(
     help=both("Ký, gửi và theo dõi sự kiện.", "Sign, send and follow events."),
@@ -67,8 +62,8 @@ File = Annotated[
     Path,
     typer.Argument(
         help=both(
-            'Tệp JSON có "type", "subject", "data" và có thể thêm "id", "correction", "onbehalfof", "document", "stated", hoặc danh sách "events" gồm các sự kiện như vậy; - là đầu vào chuẩn.',
-            'JSON file with "type", "subject", "data" and optionally "id", "correction", "onbehalfof", "document" and "stated", or an "events" list of these; - for standard input.',
+            'Tệp JSON có "type", "subject", "data" và có thể thêm "id", "correction", "onbehalfof", "document", "stated", hoặc nhiều sự kiện như vậy (mảng JSON, danh sách "events", hoặc mỗi dòng một sự kiện); - là đầu vào chuẩn.',
+            'JSON file with "type", "subject", "data" and optionally "id", "correction", "onbehalfof", "document" and "stated", or several of these (a JSON array, an "events" list, or one on each line); - for standard input.',
         )
     ),
 ]
@@ -90,63 +85,39 @@ class EventFileError(RejectError):
 
     remedy = (
         both("Ví dụ", "example")
-        + ': {"type": "thidua.pledges.pledge-signed.v1", "subject": "BVHTTDL/BGPB/2021", "data": {…}}'
+        + ': {"type": "thidua.pledges.pledge-signed.v1", "subject": "BVHTTDL/BGPB/2021", "data": {…}}\n'
+        + both(
+            'Nhiều sự kiện: một mảng […], {"events": […]}, hoặc mỗi dòng một sự kiện.',
+            'For several events, write an array […], {"events": […]}, or one on each line.',
+        )
     )
 
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
 
 
-def _read_events(path: Path) -> list[dict[str, Any]]:
+def _read_events(path: Path) -> list[FileEvent]:
     """Read the events in a file; raise :class:`NoEventFileError` or :class:`EventFileError` on failure."""
     try:
         raw = sys.stdin.buffer.read() if str(path) == "-" else path.read_bytes()
     except OSError as error:
         raise NoEventFileError(path, os_reason(error)) from None
     try:
-        document = _composed(parse_payload(as_utf8(raw).strip()))
-    except MalformedError as error:
-        detail = _expectation(error.expected, error.given)
-        refusal = CATALOGUE[error.code]
-        title = Message(refusal.title_vi, refusal.title_vi, refusal.title_en)
-        raise EventFileError(path, concat(title, f" ({error.path or '/'}: ", detail, ")")) from None
-    if str(path) == "-" and has_lost_letters(json.dumps(document, ensure_ascii=False)):
+        events = parse_events(as_utf8(raw), path.name, MAX_EVENTS)
+    except UnreadableError as error:
+        raise EventFileError(path, message_of(error)) from None
+    written = [event.fields for event in events]
+    if str(path) == "-" and has_lost_letters(json.dumps(written, ensure_ascii=False)):
         raise LostLettersError
-    events = document.get("events") if document.keys() == {"events"} else [document]
-    if (
-        not isinstance(events, list)
-        or not 1 <= len(events) <= MAX_EVENTS
-        or not all(isinstance(event, dict) for event in events)
-    ):
-        raise EventFileError(path, f"events: 1 … {MAX_EVENTS}")
-    for event in events:
-        if isinstance(event.get("type"), str):
-            event["type"] = full_type(event["type"], event.get("data"))
     return events
 
 
-def _read_valid_events(path: Path) -> list[dict[str, Any]]:
+def _read_valid_events(path: Path) -> list[FileEvent]:
     events = _read_events(path)
-    faults = _schema_errors(events)
+    faults = find_faults(events)
     if faults:
         raise FormFaultsError(faults)
     return events
-
-
-def _to_outgoing(event: dict[str, Any]) -> Outgoing:
-    attributes = {name: event[name] for name in _ATTRIBUTES if name in event}
-    return Outgoing.of(
-        event["type"], event["subject"], event["data"], event_id=event.get("id"), **attributes
-    )
-
-
-def _schema_errors(events: list[dict[str, Any]]) -> list[FormFault]:
-    is_single = len(events) == 1
-    return [
-        fault if is_single else fault.under(f"/events/{index}")
-        for index, event in enumerate(events)
-        for fault in form_faults(event)
-    ]
 
 
 @app.command("validate")
@@ -168,7 +139,7 @@ def validate_event(file: File, as_json: AsJson = False) -> None:
         events = _read_events(file)
     except (NoEventFileError, EventFileError) as error:
         raise typer.Exit(fail(error)) from None
-    faults = _schema_errors(events)
+    faults = find_faults(events)
     lines = [fault._message() for fault in faults] or [
         both("Đúng mẫu", "valid events") + f": {len(events)}"
     ]
@@ -232,7 +203,7 @@ def sign_event(
                 "--prev is needed from --seq 2 on", vi_alone="cần --prev khi --seq từ 2 trở lên"
             )
         )
-    [event, *more] = _read_valid_events(file)
+    [event, *more] = (written.fields for written in _read_valid_events(file))
     if more:
         raise EventFileError(file, english("1 event", vi_alone="cần đúng một sự kiện"))
     publisher = identity(key_file=key_file, kid=kid, source=source, origin=origin).publisher()
@@ -244,7 +215,7 @@ def sign_event(
             event["subject"],
             event["data"],
             event_id=event.get("id"),
-            **{name: event[name] for name in _ATTRIBUTES if name in event},
+            **{name: event[name] for name in ATTRIBUTES if name in event},
         )
     )
 
@@ -303,25 +274,15 @@ def send_event(
 
     Exit 0: recorded; 3: refused or invalid; 7: stored in the outbox but not delivered yet.
     """
-    events = _read_valid_events(file)
+    events = [event.outgoing() for event in _read_valid_events(file)]
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
     client = settings.client(wait=wait)
     with closing(client.door):
         if dry_run:
-            raise typer.Exit(try_events(client, [*map(_to_outgoing, events)], as_json=as_json))
-        queued = [
-            client.queue(
-                event["type"],
-                event["subject"],
-                event["data"],
-                event_id=event.get("id"),
-                again=True,
-                **{name: event[name] for name in _ATTRIBUTES if name in event},
-            )
-            for event in events
-        ]
+            raise typer.Exit(try_events(client, events, as_json=as_json))
+        queued = client._queue_all(events)
         blocked: dict[str, str] = {}
         try:
             blocked = client.flush().held

@@ -36,7 +36,7 @@ from thidua.refusals import Code, problem
 from thidua.signing.base64url import encode_base64url
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator
+    from collections.abc import Callable, Collection, Iterator, Sequence
 
     from thidua.client.door_client import Publisher, Reply
     from thidua.client.outbox import Item, Outbox, Version
@@ -269,6 +269,11 @@ class PublisherClient:
         if item.state is State.DROPPED and again:
             return self.outbox.reopen(item.n)
         return self.confirmed(item)
+
+    def _queue_all(self, events: Sequence[Outgoing]) -> list[Item]:
+        """Queue all of the validated *events*, also those that were dropped, or raise an error and queue none."""
+        items = self.outbox._queue_all(events, self.now(), again=True)
+        return [self.confirmed(item) for item in items]
 
     def confirmed(self, item: Item) -> Item:
         """
