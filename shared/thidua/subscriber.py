@@ -7,6 +7,7 @@ import inspect
 import logging
 import threading
 from concurrent.futures import Future
+from contextlib import ExitStack
 from contextvars import copy_context
 from functools import partial
 from pathlib import Path
@@ -18,11 +19,12 @@ from faststream.redis import RedisBroker
 from thidua._cancellation import cancel_until_done
 from thidua._event_stream import EventStream
 from thidua._language import both
+from thidua._threads import settle, wait_for_thread
+from thidua.client._cursor_file import CursorFile
 from thidua.client.client_proof import ClientProof
 from thidua.client.feed import Feed, FeedEvent, FeedRequestError, GapFiller, HistoryLostError
 from thidua.client.publisher_client import pauses
 from thidua.errors import StopError
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -32,6 +34,8 @@ if TYPE_CHECKING:
 __all__ = ["GroupLostError", "subscribe"]
 
 _log: Final = logging.getLogger(__name__)
+_LAG_SECONDS: Final = 1.0
+"""The pause before the feed is asked again for an event that the stream has announced."""
 
 
 class GroupLostError(StopError):
@@ -67,7 +71,8 @@ def subscribe(
     stops, the current event has *stop_timeout* seconds to finish.
 
     The app stops with :class:`GroupLostError`, ``HistoryLostError`` or ``FeedRequestError`` if waiting cannot
-    help.
+    help, and if the handler raises ``SystemExit`` or ``KeyboardInterrupt``. An empty *cursor_file* raises
+    ``RejectError`` at once.
     """
     if not isinstance(app.broker, RedisBroker):
         msg = "the app needs a RedisBroker"
@@ -75,6 +80,8 @@ def subscribe(
     proof = ClientProof(access=(lambda: read_token) if read_token else None)
     file = None if cursor_file is None else Path(cursor_file)
     feed = Feed(site_url, proof=proof)
+    resources = ExitStack()
+    resources.callback(feed.close)
     delivery = _Delivery(feed, handler, file, after)
     broker = app.broker
     running: list[asyncio.Task[None]] = []
@@ -85,6 +92,8 @@ def subscribe(
         # Made only now, because the broker cannot start with a consumer group on a replica.
         stream = EventStream(broker, name, GroupLostError(name))
         await stream.start()
+        if file is not None:
+            resources.enter_context(CursorFile(file).claimed(_log.warning))
         task = asyncio.create_task(delivery.run(stream))
         task.add_done_callback(lambda _: app.exit())
         running.append(task)
@@ -93,10 +102,10 @@ def subscribe(
     async def stop() -> None:
         await delivery.finish_event(stop_timeout)
         for task in running:
-            if task.done() and (fault := task.exception()):
+            if task.done() and not task.cancelled() and (fault := task.exception()):
                 faults.append(fault)  # noqa: PERF401 - a comprehension would hide the condition
         await cancel_until_done(running)
-        feed.close()
+        resources.close()
 
     @app.after_shutdown
     async def report() -> None:
@@ -119,10 +128,11 @@ class _Delivery:
         self._thread = _HandlerThread()
         self._feed = feed
         self._handler = handler
-        self._cursor_file = cursor_file
+        self._cursor_file: CursorFile | None = None
         self._cursor = after
-        if cursor_file is not None and cursor_file.exists():
-            self._cursor = cursor_file.read_text(encoding="utf-8").strip()
+        if cursor_file is not None:
+            self._cursor_file = CursorFile(cursor_file)
+            self._cursor = self._cursor_file.read(after)
         self._pauses = pauses(lambda: 0.0)
 
     async def finish_event(self, seconds: float) -> None:
@@ -136,10 +146,13 @@ class _Delivery:
     async def run(self, stream: EventStream) -> None:
         while True:
             try:
-                await self._follow(stream)
+                # In a task of its own, so that no cancellation by the handler reaches this one.
+                await asyncio.create_task(self._follow(stream))
             except (GroupLostError, HistoryLostError, FeedRequestError):
                 raise
-            except Exception:  # noqa: BLE001 - a handler may raise anything
+            except (Exception, asyncio.CancelledError):  # noqa: BLE001 - a handler may raise anything
+                if _is_being_cancelled():
+                    raise asyncio.CancelledError from None
                 pause = next(self._pauses)
                 _log.exception("Stopped after %s; retrying in %.1f s", self._cursor, pause)
                 await asyncio.sleep(pause)
@@ -154,9 +167,13 @@ class _Delivery:
                 self._received = await stream.next_event()
             if self._received is None:
                 await self._handle(filler.catch_up())
+                continue
+            await self._handle(filler.receive(self._received))
+            if int(filler.cursor.partition("-")[0]) < self._received.position:
+                # Reading on would acknowledge the event, and show the operator that it was handled.
+                await asyncio.sleep(_LAG_SECONDS)
             else:
-                await self._handle(filler.receive(self._received))
-            self._received = None
+                self._received = None
 
     async def _handle(self, events: Iterator[FeedEvent[Any]]) -> None:
         while event := await asyncio.to_thread(next, events, None):
@@ -170,7 +187,12 @@ class _Delivery:
     async def _save(self, cursor: str) -> None:
         self._cursor = cursor
         if self._cursor_file is not None:
-            await asyncio.to_thread(write_whole, self._cursor_file, cursor.encode())
+            await asyncio.to_thread(self._cursor_file.write, cursor)
+
+
+def _is_being_cancelled() -> bool:
+    task = asyncio.current_task()
+    return task is not None and task.cancelling() > 0
 
 
 class _HandlerThread:
@@ -188,14 +210,10 @@ class _HandlerThread:
         if not self._thread.is_alive():
             self._thread.start()
         outcome: Future[object] = Future()
-        outcome.set_running_or_notify_cancel()
         self._calls.put((partial(copy_context().run, function), outcome))
-        return await asyncio.wrap_future(outcome)
+        return await wait_for_thread(outcome)
 
     def _work(self) -> None:
         while True:
             function, outcome = self._calls.get()
-            try:
-                outcome.set_result(function())
-            except BaseException as error:  # noqa: BLE001 - the caller raises it
-                outcome.set_exception(error)
+            settle(outcome, function)

@@ -140,10 +140,11 @@ class Done:
         """Mark a range of entries as verified and save the file."""
         self.shares.add(share)
         if self._path is not None:
-            temporary = self._path.with_name(f"{self._path.name}.tmp")
+            target = self._path.resolve()
+            temporary = target.with_name(f"{target.name}.tmp")
             state = {"head": self._head, "shares": sorted(self.shares)}
             try:
                 temporary.write_text(json.dumps(state), encoding="utf-8")
-                temporary.replace(self._path)
+                temporary.replace(target)
             except OSError as error:
                 raise ResumeFileError(self._path, os_reason(error)) from None

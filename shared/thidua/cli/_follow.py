@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Annotated
 
@@ -9,10 +10,11 @@ import typer
 
 from thidua._language import both
 from thidua.cli._help import command_help
+from thidua.cli._pipe import await_reader, write_lines
 from thidua.cli.answers import Exit, fail, identity, note
+from thidua.client._cursor_file import CursorFile
 from thidua.client.feed import Feed, FeedFilter, _NoFeedVerdictError
 from thidua.errors import ThiduaError
-from thidua.tlog.writing import write_whole
 
 
 @command_help(
@@ -108,19 +110,22 @@ def follow_events(
     Each line is a CloudEvent in JSON. Exit 1: the cursor's history was lost in a restore; 3: the request was
     refused; 7: the server is unavailable (only with --once), or a gateway blocks the request.
     """
-    if cursor_file is not None and cursor_file.exists():
-        after = cursor_file.read_text(encoding="utf-8", errors="replace").strip()
     wanted = FeedFilter(types or (), clusters or (), units or ())
     try:
         settings = identity(url=url, read_token_file=read_token_file)
-        with Feed(settings.url, proof=settings.proof()) as feed:
-            pages = feed.pages(after, wanted=wanted, wait=not once, on_retry=note)
-            for page in pages:
-                for event in page.events:
-                    typer.echo(event.to_json().encode())
+        with ExitStack() as stack:
+            saved = None
+            if cursor_file is not None:
+                saved = CursorFile(cursor_file)
+                after = saved.read(after)
+                stack.enter_context(saved.claimed(note))
+            feed = stack.enter_context(Feed(settings.url, proof=settings.proof()))
+            for page in feed.pages(after, wanted=wanted, wait=not once, on_retry=note):
+                write_lines(event.to_json().encode() for event in page.events)
                 # Saved after printing, so that an interrupted run repeats events instead of losing them.
-                if cursor_file is not None and page.cursor != after:
-                    write_whole(cursor_file, page.cursor.encode())
+                if saved is not None and page.cursor != after:
+                    await_reader()
+                    saved.write(page.cursor)
                 after = page.cursor
     except _NoFeedVerdictError as error:
         fail(error)

@@ -104,6 +104,6 @@ def export(
         ]
         raise NoElectionError(election, opened)
     path = out or Path(f"{name}.bel")
-    write_whole(path, exported.bel)
+    write_whole(path.resolve(), exported.bel)
     digest = sha256(exported.bel).hexdigest()
     echo(f"{path}: {len(exported.bel)} byte / bytes, sha256 {digest}")

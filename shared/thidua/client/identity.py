@@ -495,7 +495,8 @@ def _is_path(name: str, value: str) -> bool:
 
 
 def change_settings(path: Path, changed: Mapping[str, str]) -> None:
-    """Update values in a settings file atomically, leaving its other lines unchanged."""
+    """Update values in a settings file atomically, leaving its other lines unchanged. A link stays a link."""
+    path = path.resolve()
     lines = as_utf8(path.read_bytes()).decode().splitlines()
     for name, value in changed.items():
         escaped = value.replace("\\", "\\\\").replace('"', '\\"')
