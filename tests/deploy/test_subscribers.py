@@ -546,3 +546,26 @@ async def test_a_wrong_password_or_name_stops_the_start(deployment):
         async with RedisBroker(address, logger=None) as broker:
             with pytest.raises(refusal):
                 await EventStream(broker, name, GroupLostError(name)).start()
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_a_subscriber_that_is_stuck_in_the_feed_is_not_listed_as_up_to_date(
+    deployment, tmp_path
+):
+    redis_url = await asyncio.to_thread(deployment.subscribe)
+    output = (tmp_path / "output").read_text
+    client = new_client(deployment.url("archive"))
+    with growing_log(tmp_path) as log:
+        streams = StreamPublisher(log.source, client, Names(), length=20)
+        async with client, serving_feed(log) as site:
+            last = log.adjust()
+            await streams.publish()
+            async with running_service(tmp_path, EXAMPLE, redis_url, site):
+                await deployment.lists(last, last)
+            (tmp_path / "cursor.txt").unlink()
+            (tmp_path / "stuck").touch()
+            async with running_service(tmp_path, STUCK + EXAMPLE, redis_url, site):
+                await until(lambda: "retrying" in output(), output)
+                listed = await asyncio.to_thread(deployment.access, "list")
+    assert f"has read to ? / {last}" in listed.output

@@ -42,6 +42,9 @@ LAST_ID: Final = b"18446744073709551615-18446744073709551615"
 """The highest possible stream id; a stream that has reached it accepts no more entries."""
 _SUBSCRIBER_NAME: Final = re.compile(r"[a-z][a-z0-9-]{1,31}")
 
+_READING_COMMANDS: Final = frozenset({"xreadgroup", "xpending", "xack"})
+_BETWEEN_READS_SECONDS: Final = 2
+
 
 class AccessNotGrantedError(RejectError):
     """The log does not grant the unit direct access to Redis."""
@@ -217,9 +220,15 @@ class RedisAccessManager:
         if not (had_user or had_stream or had_line):
             raise UnknownSubscriberError(subscriber)
 
-    async def subscriber_positions(self) -> dict[str, tuple[int, int]]:
-        """Return, for each subscriber, the last log position handled by its slowest consumer group and the last one in its stream."""
-        positions = {}
+    async def subscriber_positions(self) -> dict[str, tuple[int | None, int]]:
+        """
+        Return, for each subscriber, the last log position handled by its slowest consumer group and the last one in its stream.
+
+        The first is ``None`` if a group is at the stream's end, but nobody reads there. A new group starts at the
+        end, and stays there while its subscriber is working through the feed, or is stuck in it.
+        """
+        positions: dict[str, tuple[int | None, int]] = {}
+        reading = await self._users_reading_streams()
         for subscriber in await subscribers_with_redis_user(self.client):
             stream, read, written = self.names.events(subscriber), [], 0
             if await self.client.exists(stream):
@@ -228,8 +237,21 @@ class RedisAccessManager:
                 written = _log_position_from_stream_id(
                     (await self.client.xinfo_stream(stream))["last-generated-id"]
                 )
-            positions[subscriber] = min(read, default=0), written
+            handled = min(read, default=0)
+            if handled < written or SUBSCRIBER + subscriber in reading:
+                positions[subscriber] = handled, written
+            else:
+                positions[subscriber] = None, written
         return positions
+
+    async def _users_reading_streams(self) -> set[str]:
+        """Return the Redis users that are waiting for a stream's next message, or have only just handled one."""
+        return {
+            connection["user"]
+            for connection in await self.client.client_list()
+            if connection["cmd"] in _READING_COMMANDS
+            and ("b" in connection["flags"] or int(connection["idle"]) <= _BETWEEN_READS_SECONDS)
+        }
 
     async def _handled_position(self, stream: str, group: dict[str, Any]) -> int:
         """Return the log position before a consumer group's first unacknowledged message, or else the last that it read."""
@@ -531,15 +553,20 @@ def list_access(redis_url_file: _UrlFile) -> None:
             in_redis = both("có", "yes") if publisher in let_in else both("không", "no")
             echo(concat(f"{publisher}: ", both("sổ", "log"), " ", by_log, "; Redis ", in_redis))
         for subscriber, (read, written) in (await access.subscriber_positions()).items():
-            echo(
-                concat(
-                    f"{SUBSCRIBER}{subscriber}: ",
-                    both("đã đọc đến", "has read to"),
-                    f" {read} / {written}",
-                )
-            )
+            echo(concat(f"{SUBSCRIBER}{subscriber}: ", _describe_progress(read, written)))
 
     _run_with_access_manager(redis_url_file, None, print_access)
+
+
+def _describe_progress(read: int | None, written: int) -> str:
+    label = both("đã đọc đến", "has read to")
+    if read is not None:
+        return concat(label, f" {read} / {written}")
+    reason = both(
+        "hiện không đọc luồng: đã dừng, hoặc đang đọc bù qua HTTP; hãy xem nhật ký của hệ thống đó",
+        "not reading its stream: it has stopped, or is catching up from the feed; see its own log",
+    )
+    return concat(label, f" ? / {written}; ", reason)
 
 
 def _run_with_access_manager(
