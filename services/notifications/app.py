@@ -19,6 +19,7 @@ from services.archive.event_source import EventSource, position_of
 from services.archive.store import SealedLog
 from services.notifications.api import api_routes
 from services.notifications.authentication import RequestRefusedError
+from services.notifications.endpoint_changes import apply_setting, note_invalid_setting
 from services.notifications.endpoints import EndpointWorker
 from services.notifications.intake import Intake
 from services.notifications.mailer import Mailer
@@ -91,8 +92,9 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:  # noqa
         tasks.add(BackgroundTask(name, partial(asyncio.to_thread, step), seconds))
 
     subscription, has_caught_up = Subscription(stream, create_broker), threading.Event()
+    invalid_features = {rejection.feature for rejection in rejections()}
     # While a mail setting is invalid the cursor stays, so that the mails are written once it is corrected.
-    is_waiting = any(rejection.feature == "mail" for rejection in rejections())
+    is_waiting = "mail" in invalid_features
     if not is_waiting:
         tasks.add(subscription.task)
         repeat_in_thread("catch-up", partial(_catch_up, intake, has_caught_up), CATCH_UP_SECONDS)
@@ -108,10 +110,13 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:  # noqa
             stack.callback(store.close)
             # The archive may still be sealing old entries. A sandbox has no real time to compare with.
             intake.begin(source.archive.position, None if settings.is_sandbox else now())
+            if "webhooks" in invalid_features:
+                note_invalid_setting(store, source.archive.position)
+            else:
+                apply_setting(store, endpoints, source.archive.position)
             for name, endpoint in endpoints.items():
                 client = await stack.enter_async_context(new_client(tls))
                 worker = EndpointWorker(name, endpoint, store, source, client, now)
-                worker.begin()
                 tasks.add(
                     BackgroundTask(
                         f"webhook:{name}", worker.deliver, POLL_SECONDS, wake_up=news[name]

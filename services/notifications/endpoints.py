@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 from sqlalchemy import select, update
-from sqlalchemy.dialects.sqlite import insert
 
 from services.archive.event_source import position_of
 from services.notifications.back_off import retry_delay
@@ -62,14 +61,6 @@ class EndpointWorker:
     source: EventSource
     client: httpx.AsyncClient
     now: Callable[[], datetime]
-
-    def begin(self) -> None:
-        """If the webhook endpoint is new, set its position to the end of the log, so that it receives only later events."""
-        statement = insert(endpoints).values(
-            name=self.name, cursor=str(self.source.archive.position)
-        )
-        with self.store.writing() as connection:
-            connection.execute(statement.on_conflict_do_nothing())
 
     async def deliver(self) -> bool:
         """Send a batch of events if an attempt is due, and return whether more can be sent at once."""

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import func, select
 
 from services.archive.event_source import position_of
+from services.notifications.endpoint_changes import RemovedEndpoint, removed_with_backlog
 from services.notifications.outbox import SERVER_FAILURE
 from services.notifications.smtp import SendingRefusedError
 from services.notifications.store import addresses, endpoints, mails
@@ -43,6 +44,7 @@ class DeliveryReport:
     smtp_failures: int
     smtp_error: str | None
     endpoints: list[EndpointReport]
+    removed_endpoints: list[RemovedEndpoint]
 
 
 def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport:
@@ -51,6 +53,8 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
     counts = store.rows(select(mails.c.state, func.count()).group_by(mails.c.state))
     refused = store.rows(select(addresses.c.owner).where(addresses.c.error.is_not(None)))
     failure = store.variable(SERVER_FAILURE) or _longest_refusal(store)
+    with store.reading() as connection:
+        removed = removed_with_backlog(connection)
     return DeliveryReport(
         addresses=address_count,
         mails={"pending": 0, "sent": 0, "failed": 0} | {row[0]: row[1] for row in counts},
@@ -64,6 +68,7 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
             for row in store.rows(select(endpoints).order_by(endpoints.c.name))
             if row.name in configured
         ],
+        removed_endpoints=removed,
     )
 
 

@@ -7,8 +7,10 @@ from datetime import timedelta
 import pytest
 from sqlalchemy.exc import DatabaseError
 from standardwebhooks import Webhook, WebhookVerificationError
+from structlog.testing import capture_logs
 from typer.testing import CliRunner
 
+from services.notifications.endpoint_changes import apply_setting, note_invalid_setting
 from services.notifications.endpoints import EndpointWorker
 from services.notifications.report import EndpointReport, delivery_report
 from services.notifications.settings import Endpoint
@@ -40,7 +42,7 @@ async def start_worker(log, service, receiver):
             worker = EndpointWorker(
                 "tinh", endpoint, service.store, log.source, client, lambda: service.now
             )
-            worker.begin()
+            apply_setting(service.store, ["tinh"], log.source.archive.position)
             return worker
 
         yield start
@@ -155,3 +157,43 @@ async def test_the_media_type_is_plain_json_unless_the_endpoint_asks_for_cloudev
     await worker.deliver()
     [request] = receiver.requests
     assert request.headers["content-type"] == options.get("content_type", "application/json")
+
+
+async def test_an_endpoint_whose_first_setting_was_invalid_gets_the_events_of_that_time(
+    log, service, receiver, start_worker
+):
+    meanwhile = []
+    for reason in ("Sau lần khởi động đầu", "Sau lần khởi động thứ hai"):
+        note_invalid_setting(service.store, log.source.archive.position)
+        meanwhile.append(log.adjust(reason))
+    await start_worker().deliver()
+    assert positions(receiver) == meanwhile
+
+    last = log.adjust("Trước khi thêm nơi nhận khác")
+    apply_setting(service.store, ["tinh", "moi"], last)
+    [added] = delivery_report(service.store, ["moi"]).endpoints
+    assert added.position == last
+
+
+def test_a_renamed_endpoint_with_waiting_events_is_reported_until_they_are_skipped(log, service):
+    served = log.source.archive.position
+    apply_setting(service.store, ["cu"], served)
+    waiting = log.adjust("Chưa gửi được")
+    with capture_logs() as lines:
+        apply_setting(service.store, ["tinh"], waiting)
+    assert [(line["event"], line["endpoint"]) for line in lines] == [
+        ("webhook_removed_with_waiting_events", "cu")
+    ]
+    apply_setting(service.store, ["tinh"], log.adjust("Sau khi đổi tên"))
+    said = run(service, "status").output
+    assert f"replay NAME --after {served}" in said
+    assert f"replay cu --after {waiting}" in said
+    assert run(service, "replay", "cu", "--after", str(waiting)).exit_code == 0
+    assert "removed" not in run(service, "status").output
+
+
+def test_an_endpoint_that_had_every_event_is_removed_without_a_notice(log, service):
+    for names in (["cu"], []):
+        apply_setting(service.store, names, log.source.archive.position)
+    apply_setting(service.store, [], log.adjust("Sau khi xóa"))
+    assert delivery_report(service.store, ()).removed_endpoints == []

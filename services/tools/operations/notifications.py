@@ -28,6 +28,8 @@ from thidua.errors import SettingsError
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from services.notifications.endpoint_changes import RemovedEndpoint
+
 app = typer.Typer(
     no_args_is_help=True, help=both("Quản lý thư báo và webhook.", "Manage e-mail and webhooks.")
 )
@@ -114,7 +116,9 @@ def replay(
             raise typer.BadParameter(
                 concat("--after: ", both("sổ mới có", "the log ends at"), f" {sealed}")
             )
-        if not (endpoint in settings.endpoints() and reset_endpoint(store, endpoint, after)):
+        removed = delivery_report(store, ()).removed_endpoints
+        known = {*settings.endpoints(), *(one.name for one in removed)}
+        if not (endpoint in known and reset_endpoint(store, endpoint, after)):
             raise typer.BadParameter(
                 concat(f"{endpoint}: ", both("không có", "the service knows no such endpoint"))
             )
@@ -190,3 +194,27 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
                 else both("sẽ thử lại", "will retry")
             )
             yield concat(f"  ! {endpoint.error} × {endpoint.failures}; ", state)
+    for removed in report.removed_endpoints:
+        yield from _format_removed(removed)
+
+
+def _format_removed(endpoint: RemovedEndpoint) -> Iterator[str]:
+    replay = "thidua notifications replay"
+    yield f"webhook {endpoint.name:<18} {endpoint.position} / {endpoint.removed_at}"
+    yield concat(
+        "  ! ",
+        both(
+            "đã bị xóa hoặc đổi tên khi còn sự kiện chờ gửi",
+            "was removed or renamed while events were waiting",
+        ),
+    )
+    yield concat(
+        "    ",
+        both("để gửi đến tên mới", "to send them to a new name"),
+        f": {replay} NAME --after {endpoint.position}",
+    )
+    yield concat(
+        "    ",
+        both("để bỏ thông báo này", "to dismiss this notice"),
+        f": {replay} {endpoint.name} --after {endpoint.removed_at}",
+    )
