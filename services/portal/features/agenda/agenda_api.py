@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Annotated, Literal
+from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from fastapi import APIRouter, Query, Request, Response
 from pydantic import BaseModel, Field
@@ -30,8 +31,10 @@ if TYPE_CHECKING:
     from services.portal.core.routing import Site
     from services.portal.features.evidence.missing_files import MissingFile
     from services.reporting.snapshot import ReadSnapshot
+    from thidua.deciding.offers import Offer
 
 Language = Annotated[Literal["vi", "en"], Query(alias="lang")]
+_CODE: Final = re.compile(r"\S+")
 
 
 class TaskFile(BaseModel):
@@ -49,6 +52,10 @@ class UnitTask(BaseModel):
     id: str = Field(description="Stays the same until the task is done")
     event: str = Field(description="The short name of the event type, such as `report-submitted`")
     subject: str
+    ids: dict[str, str | int] = Field(
+        default_factory=dict,
+        description="The fields of the event's `data` that say what the task is about, such as `ballot`",
+    )
     title: str
     required: bool
     due: bool = Field(description="Whether it is required and should be done now")
@@ -123,6 +130,7 @@ def _describe_task(request: DeskRequest, task: Task) -> UnitTask:
         id=task.name,
         event=task.event_name,
         subject=task.offer.subject,
+        ids=_fixed_ids(task.offer),
         title=task_title(task, request.display_names(task)),
         required=is_required,
         due=is_required and task.is_due,
@@ -131,6 +139,16 @@ def _describe_task(request: DeskRequest, task: Task) -> UnitTask:
         until=task.until,
         url=f"{request.formatter.root}{ROOT}/{request.code}/{task.name}",
     )
+
+
+def _fixed_ids(offer: Offer) -> dict[str, str | int]:
+    """Return the codes and numbers that the user does not choose. Free text is left out, because it may be withheld."""
+    fixed = offer.data.model_dump(mode="json", exclude=set(offer.asked), warnings=False)
+    return {
+        name: value
+        for name, value in fixed.items()
+        if type(value) is int or (isinstance(value, str) and _CODE.fullmatch(value))
+    }
 
 
 def _describe_upload(file: MissingFile) -> UnitTask:

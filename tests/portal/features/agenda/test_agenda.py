@@ -40,6 +40,7 @@ async def test_tasks_are_those_of_the_home_screen_with_the_most_urgent_first(mar
         "title": "",
         "event": "participation-registered",
         "subject": CYCLE,
+        "ids": {"unit": "CBG"},
         "required": True,
         "due": True,
         "overdue": False,
@@ -53,6 +54,18 @@ async def test_tasks_are_those_of_the_home_screen_with_the_most_urgent_first(mar
     done = (await march.get("/v1/units/LCA/tasks", params={"lang": "en"})).json()["data"]
     assert "participation-registered" not in {task["event"] for task in done if task["required"]}
     assert done[0]["url"].startswith("/en/")
+
+
+def sla_votes(line):
+    return line.publisher == "SLA" and line.data.get("ballot") == "phieu-3"
+
+
+async def test_a_task_has_the_ids_that_its_event_needs(tmp_path_factory):
+    async with stopped_before(tmp_path_factory.mktemp("seed"), sla_votes).visitor() as client:
+        tasks = (await client.get("/v1/units/SLA/tasks")).json()["data"]
+    assert [task["ids"] for task in tasks if task["event"] == "vote-cast"] == [
+        {"ballot": "phieu-3"}
+    ]
 
 
 @pytest.mark.parametrize("path", ["XYZ/tasks", "BVHTTDL/tasks", "XYZ/calendar.ics"])
