@@ -140,6 +140,7 @@ def _find_table(
             if old in before.meanings
         }
         return Table(account, grid, fields, header._replace(end=end, levels=levels), meanings)
+    table.lacks_known_heading = not meanings
     meanings |= guess_meanings(
         {column: texts for column, texts in table.texts.items() if column not in dict(grid.added)},
         meanings,

@@ -113,7 +113,7 @@ def find_header(
         levels = _heading_levels(grid, top, end, width)
         scores = assign_columns(levels, specs)
         exact = {key for key, score in scores.values() if score >= _EXACT}
-        has_figure = any(NUMERIC.fullmatch(text) and len(text) < len("2000") for text in filled)
+        has_figure = has_short_figure(filled)
         is_plausible = len(exact) > has_figure or (
             min(len(scores), len(filled)) > 1 and not has_figure
         )
@@ -128,6 +128,11 @@ def find_header(
             )
             best, best_score = (header, {column: key for column, (key, _) in scores.items()}), score
     return best
+
+
+def has_short_figure(texts: Sequence[str]) -> bool:
+    """Return whether a row has a figure that cannot be a year, which speaks against its being a header."""
+    return any(NUMERIC.fullmatch(text) and len(text) < len("2000") for text in texts)
 
 
 def _after_titles(grid: Grid, start: int, roles: Mapping[int, str]) -> int:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 from functools import cached_property
-from itertools import takewhile
+from itertools import islice, takewhile
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.account import BY_USER, JOIN_LABEL, SIGNATURE, TITLE
@@ -26,6 +26,7 @@ from services.portal.core.tables.cells import NUMERIC, POINTS, Cell, Problem, is
 from services.portal.core.tables.headers import (
     NUMBER,
     has_letters,
+    has_short_figure,
     likeness,
     mostly,
 )
@@ -211,6 +212,8 @@ class Table:
     """Whether it lists awards or persons, so that only the user passes over unknown words above them."""
     is_header_doubtful: bool = False
     """Whether the header rests on one word that a row of data may have too, such as "Cụm trưởng"."""
+    lacks_known_heading: bool = False
+    """Whether no heading was recognised, so that only the user knows whether the first row has the headings."""
     variant: str = ""
     """What, besides its headings, another table must share for the same answers about columns to apply."""
     has_unit_columns: bool = False
@@ -822,17 +825,25 @@ class Table:
             if row in hidden_rows or column in hidden_columns
         )
 
-    def account_for_columns(self) -> None:
+    def _ask_about_header(self) -> None:
+        """Ask whether the first row has the headings, if they are doubtful or unknown."""
         if self.is_header_doubtful and len(top := self.grid.filled_cells(self.header.top)) > 1:
-            self.account.ask(
-                top[0].problem(
-                    "Dòng này là tên các cột hay là số liệu?",
-                    "Does this row hold headings or data?",
-                ),
-                ROW_ROLES,
-                row_key(self.grid, self.header.top),
-                COLUMN_NAMES,
-            )
+            self._ask_about_headings_in(top[0], COLUMN_NAMES)
+        elif self.lacks_known_heading:
+            rows = map(self.grid.filled_cells, range(self.header.top, len(self.grid.rows)))
+            # Headings need a row below them.
+            leading = list(islice(filter(None, rows), 2))
+            if leading[1:] and not _is_item_or_part(leading[0]):
+                self._ask_about_headings_in(leading[0][0], "")
+
+    def _ask_about_headings_in(self, cell: Cell, guess: str) -> None:
+        problem = cell.problem(
+            "Dòng này là tên các cột hay là số liệu?", "Does this row hold headings or data?"
+        )
+        self.account.ask(problem, ROW_ROLES, row_key(self.grid, cell.row), guess)
+
+    def account_for_columns(self) -> None:
+        self._ask_about_header()
         self.account.offer_hidden_cells(self.grid, is_doubt=self._hides_data())
         self._doubt_misfits()
         # A line across the table starts in any column.
@@ -888,6 +899,14 @@ def text_around(tables: Sequence[Table]) -> Iterator[Cell]:
 def given_roles(account: Account, grid: Grid) -> dict[int, str]:
     answers = ((row, account.answers.get(row_key(grid, row), "")) for row in range(len(grid.rows)))
     return {row: answer for row, answer in answers if answer in ROW_ROLES}
+
+
+def _is_item_or_part(cells: Sequence[Cell]) -> bool:
+    """Return whether a row has an ordinal number or a figure, or is a line such as "Cụm số 1"."""
+    texts = [cell.text for cell in cells]
+    is_part = len(texts) == 1 and _NEW_PART.match(texts[0])
+    is_numbered = split_number(texts[0]).parts or ROW_NUMBER.fullmatch(texts[0])
+    return bool(is_part or is_numbered or has_short_figure(texts))
 
 
 def _words(grid: Grid, row: int) -> str:

@@ -28,3 +28,10 @@ def answered(read, raw, choice, *arguments):
     read(account, *arguments)
     assert len(questions(account)) == 1
     return exactly(read, raw, *arguments, answers={account.doubts[0].key: choice})
+
+
+def first_row_as_data(read, raw):
+    """Return the answers that say of a table without headings that its first row holds data."""
+    account = account_of(raw)
+    read(account)
+    return {one.key: "so-lieu" for one in account.doubts if "headings or data" in one.problem.en}

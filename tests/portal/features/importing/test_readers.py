@@ -9,8 +9,15 @@ from decimal import Decimal
 import pytest
 
 from services.portal.core.tables.account import Account
+from services.portal.core.tables.answers import COLUMN_NAMES
 from services.portal.core.tables.grids import parse_grids
-from tests.portal.features.importing.reading import answered, asked, every_format, exactly
+from tests.portal.features.importing.reading import (
+    answered,
+    asked,
+    every_format,
+    exactly,
+    first_row_as_data,
+)
 from tests.portal.support.imports import (
     account_of,
     questions,
@@ -346,6 +353,20 @@ def test_a_first_row_that_looks_like_a_header_by_one_word_is_a_question():
     assert [unit.name for unit in read_units(account).units] == ["Xã A", "Xã B"]
 
 
+@pytest.mark.parametrize(
+    "table", ["Phường Xã | Mã PX\nXã Bình An | 90001", "Phường Xã\nXã Bình An"]
+)
+def test_only_the_user_knows_whether_a_row_of_unknown_words_has_the_headings(table):
+    raw = pasted(rows_of(table))
+    account = account_of(raw)
+    read_units(account)
+    [doubt] = [one for one in account.doubts if one.key == "dong/0/0"]
+    assert (doubt.problem.en, doubt.guess) == ("Does this row hold headings or data?", "")
+    for answer, names in ((COLUMN_NAMES, []), ("so-lieu", ["Phường Xã"])):
+        units = read_units(account_of(raw, {doubt.key: answer})).units
+        assert [unit.name for unit in units] == [*names, "Xã Bình An"]
+
+
 def test_a_list_pasted_from_a_pdf_has_neither_its_header_nor_its_numbers_in_the_names():
     raw = "STT Tên đơn vị\nI Cụm số 1\n1 Sở Nội vụ\n2 Sở Y tế".encode()
     assert memberships(read_list(raw)) == [("Cụm số 1", "Sở Nội vụ"), ("Cụm số 1", "Sở Y tế")]
@@ -362,9 +383,8 @@ def test_a_sheet_or_a_word_table_per_cluster():
 
 def test_registered_units_are_recognised_and_their_codes_not_reused():
     registry = registry_with(LCA="Sở VHTTDL Lào Cai", **{"XA-A": "Xã Á"})
-    reading = answered(
-        read_units, "Sở Văn hoá, Thể thao và Du lịch tỉnh Lào Cai\nXã A".encode(), "moi", registry
-    )
+    raw = "Tên đơn vị\nSở Văn hoá, Thể thao và Du lịch tỉnh Lào Cai\nXã A".encode()
+    reading = answered(read_units, raw, "moi", registry)
     assert [(unit.code, unit.is_new) for unit in reading.units] == [
         ("LCA", False),
         ("XA-A-2", True),
@@ -400,7 +420,9 @@ def test_a_question_about_a_unit_list_names_its_cell(rows, error):
     ],
 )
 def test_a_comma_or_tab_inside_a_name_is_not_a_separator(text, names):
-    assert [unit.name for unit in read_list(text.encode()).units] == names
+    raw = text.encode()
+    reading = exactly(read_units, raw, answers=first_row_as_data(read_units, raw))
+    assert [unit.name for unit in reading.units] == names
 
 
 def test_semicolons_between_a_clusters_members_do_not_separate_columns():
