@@ -29,6 +29,7 @@ from services.door.event_lines import AdmissionLines
 from services.door.limits import ClientAuthentication, ClientCredentials, RateLimiter
 from services.door.log_reader import LogReader
 from services.door.metrics import DoorMetrics
+from services.door.redis_errors import log_redis_error
 from services.door.responses import (
     RETRY_SECONDS,
     Answer,
@@ -235,7 +236,7 @@ class Door:
                     items, sandbox=self.sandbox, drain=drain, most=self.most_waiting
                 )
         except (RedisError, OSError) as error:
-            log.warning("redis_away", error=type(error).__name__)
+            log_redis_error(error)
             raise busy_error() from None
         match answer:
             case Admitted():

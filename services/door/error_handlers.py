@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-import structlog
 from fastapi import FastAPI, Request, Response
 from fastapi.exceptions import RequestValidationError
 from redis.exceptions import RedisError
@@ -12,14 +11,13 @@ from starlette.exceptions import HTTPException
 
 from services.door.admission import NotAdmittedError
 from services.door.http_responses import json_response
+from services.door.redis_errors import log_redis_error
 from services.door.responses import RETRY_SECONDS, error_response
 from thidua.errors import LogTrimmedError
 from thidua.refusals import Code, problem
 
 if TYPE_CHECKING:
     from services.door.metrics import DoorMetrics
-
-log = structlog.get_logger(__name__)
 
 
 def install_error_handlers(app: FastAPI, metrics: DoorMetrics) -> None:
@@ -33,7 +31,7 @@ def install_error_handlers(app: FastAPI, metrics: DoorMetrics) -> None:
     @app.exception_handler(LogTrimmedError)
     @app.exception_handler(RedisError)
     async def handle_redis_unavailable(_request: Request, error: Exception) -> Response:
-        log.warning("redis_away", error=type(error).__name__)
+        log_redis_error(error)
         return json_response(503, problem(Code.BUSY, {"seconds": RETRY_SECONDS}))
 
     @app.exception_handler(RequestValidationError)

@@ -40,11 +40,21 @@ async def add(redis_url, *entries, stream=STREAM):
             await client.xadd(stream, fields, id=f"{number}-0")
 
 
+class WatchedReader(OrderedReader):
+    """A reader that keeps where it returned to, because its subscriber reads on from there at once."""
+
+    returned_to = None
+
+    def rewind(self):
+        super().rewind()
+        self.returned_to = self.subscriber.last_id
+
+
 @asynccontextmanager
 async def subscribed(redis_url, decoder, kind):
     """Yield the state of a subscriber whose handler takes a *kind*, and the list of what it was given."""
     received = []
-    reader = OrderedReader(lambda: "0-0")
+    reader = WatchedReader(lambda: "0-0")
     router = OrderedRouter(reader)
 
     @router.subscriber(
@@ -98,9 +108,10 @@ async def test_a_notification_of_the_log_reads_no_field(redis_url):
 @pytest.mark.parametrize(
     ("decoder", "kind", "fields", "error"),
     [
-        (decode_inbox, InboxBatch, {"jws": "a.b.c"}, "KeyError"),
-        (decode_inbox, InboxBatch, {"rx": NOT_UTF_8, "jws": "a.b.c"}, "ValueError"),
-        (decode_inbox, InboxBatch, {"rx": 2, "wake": NOT_UTF_8}, "UnicodeDecodeError"),
+        (decode_inbox, InboxBatch, {"jws": "a.b.c"}, "stray inbox entry 2-0"),
+        (decode_inbox, InboxBatch, {"rx": NOT_UTF_8, "jws": "a.b.c"}, "stray inbox entry 2-0"),
+        (decode_inbox, InboxBatch, {"rx": 2, "wake": NOT_UTF_8}, "stray inbox entry 2-0"),
+        (decode_inbox, InboxBatch, {"rx": 2}, "stray inbox entry 2-0"),
         (decode_log_entries, list[tuple[int, bytes]], {"other": "field"}, "KeyError"),
         (decode_log_entries, list[tuple[int, str]], {"e": NOT_UTF_8}, "ValidationError"),
     ],
@@ -112,7 +123,7 @@ async def test_a_batch_that_cannot_be_decoded_halts_its_subscriber_before_that_b
     await add(redis_url, sound, fields, sound)
     async with subscribed(redis_url, decoder, kind) as (reader, received):
         assert reader.halted.startswith(error)
-        await until(lambda: reader.subscriber.last_id == "0-0", "it returns to before the batch")
+        assert reader.returned_to == "0-0"
         assert received == []
 
 

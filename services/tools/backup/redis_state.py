@@ -23,6 +23,7 @@ from pydantic import BaseModel, ConfigDict, Field, ValidationError
 from services.tools.backup.manifest import InvalidBackupError
 from thidua.contracts import SERVICES
 from thidua.errors import LogCorruptError
+from thidua.log._stray_entries import is_stray
 from thidua.log.names import parse_stream_id
 
 if TYPE_CHECKING:
@@ -125,13 +126,7 @@ async def take_snapshot(log: RedisLog, sealed: int) -> RedisSnapshot:
     return RedisSnapshot(
         entries=entries,
         waiting={
-            service: [
-                # Skip wake-ups, which recur on their own, and dry runs, for which no client will be waiting.
-                PendingEvent(rx_ms=int(fields[b"rx"]), jws=fields[b"jws"])
-                for _, fields in _entries_after(page, offsets.get(f"inbox:{service}".encode()))
-                if b"jws" in fields
-            ]
-            for service, page in inboxes.items()
+            service: _pending_events(service, page, offsets) for service, page in inboxes.items()
         },
         incoming={
             publisher: _stream_entries(
@@ -165,6 +160,16 @@ async def restore_snapshot(log: RedisLog, beyond: RedisSnapshot) -> None:
         if beyond.clock:
             pipe.hset(names.clock, mapping={name: str(at) for name, at in beyond.clock.items()})
         await pipe.execute()
+
+
+def _pending_events(service: str, inbox: Any, offsets: dict[bytes, bytes]) -> list[PendingEvent]:
+    counter = int(offsets.get(f"last:{service}".encode(), 0))
+    return [
+        PendingEvent(rx_ms=int(fields[b"rx"]), jws=fields[b"jws"])
+        for name, fields in _entries_after(inbox, offsets.get(f"inbox:{service}".encode()))
+        # Wake-ups recur on their own, no client will be waiting for a dry run, and a restore must not admit a stray entry.
+        if b"jws" in fields and not is_stray(name.decode(), fields, counter)
+    ]
 
 
 async def restore_pending_events(log: RedisLog, beyond: RedisSnapshot) -> None:

@@ -43,6 +43,7 @@ class Suggestion(Enum):
         "backups confirm-copy {folder} --place {place}",
     )
     LIST_PARKED = "parked list --from-database"
+    REMOVE_STRAYS = "log remove-strays --yes"
     SHOW_DELIVERIES = "notifications status"
     TEST_ALERTS = "alerts test"
     SHOW_FINDING = "alerts acknowledge"

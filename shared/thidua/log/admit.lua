@@ -22,14 +22,28 @@ if not sandbox and expected ~= '' and math.abs(now - tonumber(expected)) > tonum
   return {'jumped', string.format('%.0f', now)}
 end
 local max_inbox_length, traces = tonumber(ARGV[8]), ARGV[9]
-if max_inbox_length > 0 then
-  local more = {}
-  for service in string.gmatch(ARGV[10], '(%S+)[^\n]*\n') do more[service] = (more[service] or 0) + 1 end
-  for service, count in pairs(more) do
-    local last = tonumber(redis.call('HGET', KEYS[3], 'last:' .. service) or '0')
+local more, last, inboxes = {}, {}, 0
+for service in string.gmatch(ARGV[10], '(%S+)[^\n]*\n') do more[service] = (more[service] or 0) + 1 end
+for service, count in pairs(more) do
+  inboxes = inboxes + 1
+  last[service] = tonumber(redis.call('HGET', KEYS[3], 'last:' .. service) or '0')
+  if max_inbox_length > 0 then
     local done = redis.call('HGET', KEYS[3], 'inbox:' .. service) or '0-0'
-    local waiting = last - tonumber(string.match(done, '^(%d+)'))
+    local waiting = last[service] - tonumber(string.match(done, '^(%d+)'))
     if waiting + count > max_inbox_length then return {'full', service, waiting} end
+  end
+end
+local function next_id(service) return string.format('%.0f-0', last[service] + 1) end
+-- Lua has no rollback, so an XADD that Redis refuses must be the first write. With one inbox it is.
+-- With several, an inbox that has had a higher ID is tried at once, which ends the script with Redis's own error.
+if inboxes > 1 then
+  for service in pairs(more) do
+    local info = redis.pcall('XINFO', 'STREAM', prefix .. 'inbox:' .. service)
+    for i = 1, #info, 2 do
+      if info[i] == 'last-generated-id' and tonumber(string.match(info[i + 1], '^(%d+)')) > last[service] then
+        redis.call('XADD', prefix .. 'inbox:' .. service, next_id(service), 'rx', 0)
+      end
+    end
   end
 end
 local ids, arrivals, ends = {}, {}, 0
@@ -44,14 +58,15 @@ for service, subject, arrival, kind in string.gmatch(ARGV[10], '(%S+) (%S+) (%S+
   else
     if rx < seen then rx = seen end
     local text = string.format('%.0f', rx)
-    if rx > seen and kind ~= 'dry' then redis.call('HSET', KEYS[2], field, text) end
-    local id = redis.call('HINCRBY', KEYS[3], 'last:' .. service, 1) .. '-0'
+    local id = next_id(service)
     local trace = string.sub(traces, 55 * i - 54, 55 * i)
     if trace == '' or string.sub(trace, 1, 1) == ' ' then
       redis.call('XADD', prefix .. 'inbox:' .. service, id, 'rx', text, kind, item)
     else
       redis.call('XADD', prefix .. 'inbox:' .. service, id, 'rx', text, kind, item, 'traceparent', trace)
     end
+    last[service] = redis.call('HINCRBY', KEYS[3], 'last:' .. service, 1)
+    if rx > seen and kind ~= 'dry' then redis.call('HSET', KEYS[2], field, text) end
     ids[i], arrivals[service] = id, text
   end
 end

@@ -22,8 +22,12 @@ local id, from = base, done + 1
 repeat
   local page = redis.call('XRANGE', KEYS[1], text(from) .. '-0', text(last) .. '-0', 'COUNT', 1000)
   for _, item in ipairs(page) do
-    id, from = id + 1, tonumber(string.match(item[1], '^(%d+)')) + 1
-    redis.call('XADD', KEYS[1], text(id) .. '-0', unpack(item[2]))
+    from = tonumber(string.match(item[1], '^(%d+)')) + 1
+    -- Any other ID is a stray entry's, which a new one would pass off as admitted.
+    if string.sub(item[1], -2) == '-0' then
+      id = id + 1
+      redis.call('XADD', KEYS[1], text(id) .. '-0', unpack(item[2]))
+    end
   end
 until #page < 1000
 redis.call('XTRIM', KEYS[1], 'MINID', text(base) .. '-0')

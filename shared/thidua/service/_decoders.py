@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Self
 
 from thidua.deciding.batch import InboxItem
+from thidua.log._stray_entries import StrayEntryError, has_admission_form
 from thidua.log.names import parse_stream_id
 from thidua.service._in_order import RawEntry, raw_entries, traces_of
 from thidua.service.loop import inbox_item
@@ -30,6 +31,9 @@ class InboxBatch:
 
     @classmethod
     def of(cls, entries: list[RawEntry]) -> Self:
+        for stream_id, fields in entries:
+            if not has_admission_form(fields):
+                raise StrayEntryError(stream_id)
         items = [inbox_item(stream_id, fields) for stream_id, fields in entries]
         return cls(items, traces_of(entries))
 

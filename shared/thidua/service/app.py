@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterable
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar, cast
@@ -19,6 +19,7 @@ from thidua._former_attributes import former_attributes
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
 from thidua.log import Names, clock_watch
+from thidua.log._stray_entries import StrayEntryError, blocking_id, require_issued
 from thidua.log.entry_index import EntryIndex
 from thidua.log.redis_log import RedisLog
 from thidua.service._background import BackgroundTask
@@ -114,6 +115,9 @@ class StreamHandlers:
         """Ask the judge about each item, and append the decisions and the events that they cause to the log."""
         async with self._lock:
             try:
+                if isinstance(self.loop.log, RedisLog):
+                    stream_ids = [item.id for item in batch.items]
+                    await require_issued(self.loop.log, self.loop.judge.service, stream_ids)
                 await self.loop.consume(batch.items, batch.traces)
             except (RedisError, OSError):
                 self._reply_lost = True
@@ -249,6 +253,8 @@ def service_app(
 
     async def readiness_errors() -> list[str]:
         errors = await why_not_ready(broker, event_log, loop.position, (inbox, entries))
+        if not inbox.halted and REDIS_SILENT not in errors:
+            errors += await _blocked_inbox_errors(event_log, service)
         return (
             errors
             if committing is None or committing.fault is None
@@ -285,6 +291,14 @@ def service_app(
         asyncapi_path=AsyncAPIRoute("/asyncapi", try_it_out_path=None),
         logger=None,
     )
+
+
+async def _blocked_inbox_errors(event_log: RedisLog, service: str) -> list[str]:
+    """Name a stray entry that blocks admissions although the service has never read it, as after an ``XDEL``."""
+    with suppress(RedisError, OSError):
+        if highest := await blocking_id(event_log, service):
+            return [str(StrayEntryError(highest))]
+    return []
 
 
 def deciding_app(

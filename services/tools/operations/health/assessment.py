@@ -25,6 +25,7 @@ from services.tools.operations.health.problems import Kind, Problem
 from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import Language, both, concat, fill, in_language, join
+from thidua.log._stray_entries import STRAY_ENTRY
 from thidua.service._optional_settings import FEATURES
 
 DECIDING: Final = ("units", "ballots", "pledges")
@@ -358,6 +359,13 @@ def _process_problem(process: Process, snapshot: HealthSnapshot) -> Problem:
     name = process.name
     if process.state == "down":
         return Problem("process", f"{name}: " + both("không trả lời", "does not answer"), name)
+    if STRAY_ENTRY in process.words:
+        summary = both(
+            "hàng chờ xét có mục lạc; hãy chạy lệnh sau rồi khởi động lại dịch vụ này",
+            "its inbox has a stray entry; run the command below, then restart this service",
+        )
+        remove = snapshot.installation.command(Suggestion.REMOVE_STRAYS)
+        return Problem("halted", f"{name}: " + summary, name, process.words, (remove,))
     figures = snapshot.figures.get(name, {})
     if any(value for (metric, _), value in figures.items() if metric == "thidua_halted"):
         return Problem(

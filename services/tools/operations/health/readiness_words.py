@@ -25,6 +25,7 @@ _VIETNAMESE: Final = {
     r"build them anew": "hãy dựng lại số liệu",
     r"no read model was built yet": "chưa dựng số liệu",
     r"the database does not answer": "cơ sở dữ liệu không trả lời",
+    r"stray inbox entry": "mục lạc trong hàng chờ xét",
     r"a follower does not run": "một tác vụ đọc sổ không chạy",
     r"(Redis|PostgreSQL) does not answer": r"\1 không trả lời",
     r"Redis is full: raise its maxmemory": "Redis đầy: hãy tăng maxmemory",

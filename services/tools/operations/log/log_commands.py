@@ -23,6 +23,7 @@ from services.tools.operations.founding.policy_file import show_policy
 from services.tools.operations.log.authority_keys import authority_keys
 from services.tools.operations.log.correct_clock import correct_clock
 from services.tools.operations.log.judge_version import judge_version
+from services.tools.operations.log.stray_entries import find_strays, remove_strays
 from services.tools.operations.recovery.clear_alarm import clear_archive_alarm
 from services.tools.operations.recovery.committed_log import (
     configured_commit_point,
@@ -48,6 +49,7 @@ from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, MachineFaultError
 from thidua.cli.verify import EXIT_FAILS
 from thidua.clock import WallClock, format_ms
+from thidua.contracts import SERVICES
 from thidua.errors import RetryError, ThiduaError
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
@@ -369,6 +371,60 @@ def lift_alarm(
             f"Đã gỡ báo động; kho lưu có {result['sealed']} mục. Hãy khởi động hệ thống.",
             f"The alarm is lifted; the archive has {result['sealed']} entries. Start the system.",
         ),
+    )
+
+
+@app.command("remove-strays")
+@command_help(
+    """
+    Xóa các mục lạc khỏi hàng chờ xét.
+
+    Mục lạc là mục không do hệ thống ghi, như khi gõ nhầm lệnh XADD. Các sự kiện đã tiếp nhận được giữ nguyên, đúng
+    thứ tự.
+    """
+)
+def remove_stray_entries(
+    *,
+    yes: Annotated[
+        bool,
+        typer.Option(
+            "--yes",
+            help=both("Xóa; nếu không có, chỉ liệt kê.", "Remove them; otherwise only list them."),
+        ),
+    ] = False,
+    redis_url: RedisUrl = None,
+) -> None:
+    """
+    Remove stray entries from the inboxes.
+
+    A stray entry is one that the system did not write, such as after a mistaken XADD. Admitted events are kept,
+    in their order.
+    """
+
+    async def search(event_log: RedisLog) -> dict[str, Any]:
+        if yes:
+            return {name: await remove_strays(event_log, name) for name in SERVICES}
+        return {name: list(await find_strays(event_log, name)) for name in SERVICES}
+
+    with exit_on_error():
+        found = asyncio.run(run_with_log(redis_url, "unknown", search))
+    strays = {service: stream_ids for service, stream_ids in found.items() if stream_ids}
+    _print_result({"strays": strays, "removed": yes}, _describe_strays(strays, are_removed=yes))
+
+
+def _describe_strays(strays: dict[str, list[str]], *, are_removed: bool) -> str:
+    if not strays:
+        return both("Không có mục lạc nào.", "No inbox has a stray entry.")
+    listed = "".join(f"{service}: {' '.join(ids)}\n" for service, ids in strays.items())
+    if not are_removed:
+        return listed + both(
+            "Chưa xóa gì; muốn xóa các mục lạc này, thêm --yes.",
+            "Nothing was changed; to remove these stray entries, add --yes.",
+        )
+    names = ", ".join(strays)
+    return listed + both(
+        f"Đã xóa các mục lạc này. Hãy khởi động lại {names}; với thidua serve, khởi động lại cả hệ thống.",
+        f"These stray entries are removed. Now restart {names}; with thidua serve, restart all of it.",
     )
 
 
