@@ -321,6 +321,16 @@ def test_in_one_language_a_stopped_system_takes_one_line(language: Language) -> 
     )
 
 
+def test_a_disks_figures_say_which_is_the_free_space() -> None:
+    disk = {
+        ("thidua_disk_free_bytes", "archive"): 3 << 30,
+        ("thidua_disk_size_bytes", "archive"): 4 << 30,
+    }
+    assert "3.0 GiB còn trống / free, tổng / total 4.0 GiB" in screen(
+        replace(WELL, figures={"archive": disk})
+    )
+
+
 def test_the_vietnamese_status_has_vietnamese_reasons_and_local_times() -> None:
     unready = {
         "units": (False, "position=3 offset=0-0 the gate is closed"),

@@ -253,7 +253,11 @@ def format_report(report: HealthReport) -> Iterator[str]:
         yield labelled(
             both("đĩa", "disk") + f" {disk.folder} ",
             30,
-            f"{disk.free / 2**30:.1f} / {disk.size / 2**30:.1f} GiB",
+            f"{disk.free / 2**30:.1f} GiB ",
+            both("còn trống", "free"),
+            ", ",
+            both("tổng", "total"),
+            f" {disk.size / 2**30:.1f} GiB",
         )
     hours = "?" if report.backup_hours is None else f"{report.backup_hours:.0f} h"
     yield labelled(both("bộ nhớ Redis", "Redis memory"), 30, _describe_memory(report))
@@ -531,7 +535,7 @@ def _describe_count(report: HealthReport, count: int | None) -> str:
 
 def _describe_memory(report: HealthReport) -> str:
     if report.redis_memory is not None:
-        return f"{100 * report.redis_memory:.0f} %"
+        return f"{100 * report.redis_memory:.0f} % " + both("đã dùng", "used")
     if report.redis_memory_bytes is None:
         return "?"
     return f"{report.redis_memory_bytes / 2**20:.0f} MiB, " + both("không giới hạn", "no limit")
