@@ -122,7 +122,7 @@ groups:
         for: 2m
         labels: {urgency: now}
         annotations:
-          summary: "Cơ sở dữ liệu không trả lời / the database of the read models does not answer"
+          summary: "Không đọc được cơ sở dữ liệu / the database of the read models cannot be read"
 
       - alert: Lag
         expr: thidua_lag_entries > 1000 or (thidua_lag_entries > 0 and changes(thidua_followed_position[5m]) == 0)

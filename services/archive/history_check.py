@@ -12,6 +12,7 @@ from services.reporting.database import has_bookkeeping_tables
 from services.reporting.projections.log.entries import timeline
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.log import read_entry
+from thidua.service.store_faults import StoreFault, fault_of
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
@@ -32,10 +33,12 @@ async def check_read_model_history(
     """
     try:
         last = await asyncio.to_thread(_last_projected_entry, engine)
-    except SQLAlchemyError:
+    except SQLAlchemyError as error:
         # Without a commit point, the log could grow at positions that the read models have already passed.
         if await has_commit_point(event_log):
             return None
+        if (fault := fault_of(error)) is StoreFault.CONNECTIONS:
+            return f"PostgreSQL: {fault.says}"
         return "the database of the read models does not answer"
     if last is None:
         return None

@@ -1,9 +1,10 @@
 """The script for the roles works on an ordinary hosted PostgreSQL, and a fault of the database is called by its name."""
 
 import subprocess
-from contextlib import asynccontextmanager
+from contextlib import ExitStack, asynccontextmanager, suppress
 
 import httpx
+import psycopg
 import pytest
 from sqlalchemy import make_url
 
@@ -37,6 +38,15 @@ def psql(server, script, **parts):
     url = str(server.set(drivername="postgresql", **parts))
     command = ["psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1", url]
     subprocess.run(command, input=script, text=True, check=True)
+
+
+def refusal_of_script(server, user):
+    """Run the script with psql's defaults, which go on after an error, and return its message."""
+    url = str(server.set(drivername="postgresql", username=user))
+    command = ["psql", "--no-psqlrc", url]
+    done = subprocess.run(command, input=SCRIPT, text=True, capture_output=True, check=False)
+    assert done.returncode != 0
+    return done.stderr
 
 
 def address(server, user):
@@ -79,9 +89,71 @@ def test_the_script_needs_no_superuser_and_no_default_encoding(server, entries, 
         assert read.position == len(entries)
 
 
+@pytest.mark.parametrize("inherits", ["INHERIT", "NOINHERIT"])
+@pytest.mark.parametrize(
+    "earlier",
+    [
+        "",
+        "CREATE DATABASE thidua OWNER customer;",
+        r"""
+        CREATE DATABASE thidua OWNER customer;
+        \connect thidua
+        CREATE TABLE notes ();
+        REVOKE ALL ON DATABASE thidua FROM PUBLIC;
+        REVOKE ALL ON SCHEMA public FROM PUBLIC;
+        """,
+    ],
+    ids=["no database", "an empty one", "a locked one"],
+)
+def test_the_script_makes_the_administrators_database_usable(
+    server, entries, inherits, earlier, request
+):
+    psql(server, f"CREATE ROLE customer LOGIN CREATEROLE CREATEDB {inherits};{earlier}")
+    psql(server, SCRIPT, username="customer")
+    project(server, entries, request)
+    psql(server, SCRIPT, username="customer")
+
+    reader = open_engine(address(server, "reader"))
+    request.addfinalizer(reader.dispose)
+    with read_snapshot(reader) as read:
+        assert read.position == len(entries)
+
+
+@pytest.mark.parametrize(
+    ("earlier", "advice"),
+    [
+        ("REVOKE CREATE ON SCHEMA public FROM PUBLIC;", "as the owner of that database"),
+        ("DROP SCHEMA public;", "as the owner of that database"),
+        ("CREATE TABLE generation ();", "Drop or rename the database"),
+    ],
+)
+def test_the_script_fails_with_advice_on_a_database_that_it_cannot_make_usable(
+    server, earlier, advice
+):
+    psql(server, "CREATE ROLE customer LOGIN CREATEROLE CREATEDB; CREATE DATABASE thidua;")
+    psql(server, earlier, database="thidua")
+    assert advice in refusal_of_script(server, "customer")
+
+
+@pytest.mark.parametrize("limit", ["ROLE reader", "DATABASE thidua", "the server's"])
+async def test_a_server_without_free_connections_is_not_called_silent(server, tmp_path, limit):
+    psql(server, SCRIPT)
+    with ExitStack() as stack:
+        if limit == "the server's":
+            url = str(server.set(drivername="postgresql", username="reporting"))
+            with suppress(psycopg.OperationalError):
+                while True:
+                    stack.enter_context(psycopg.connect(url))
+        else:
+            psql(server, f"ALTER {limit} CONNECTION LIMIT 0;")
+        async with site(server, tmp_path) as client:
+            assert "no free connections" in (await client.get("/health/ready")).text
+
+
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1", "WIN1258"])
 def test_a_database_that_cannot_hold_our_text_is_named_at_the_start(server, encoding, request):
-    psql(server, f"CREATE DATABASE thidua TEMPLATE template0 ENCODING {encoding};{SCRIPT}")
+    psql(server, f"CREATE DATABASE thidua TEMPLATE template0 ENCODING {encoding};")
+    assert f"encoding {encoding}, not UTF8" in refusal_of_script(server, server.username)
 
     with pytest.raises(StoreRefusedError, match=f"thidua, {encoding}"):
         project(server, [], request)

@@ -51,6 +51,13 @@ class StoreFault(Enum):
             "See whether the address is right and the server runs.",
         ),
     )
+    CONNECTIONS = (
+        both("máy chủ đã hết kết nối trống", "the server has no free connections"),
+        both(
+            "Hãy tăng max_connections (PostgreSQL) hoặc maxclients (Redis), hoặc đóng bớt kết nối của chương trình khác.",
+            "Raise max_connections (PostgreSQL) or maxclients (Redis), or close other programs' connections.",
+        ),
+    )
     TABLES = (
         both(
             "thiếu bảng số liệu; nếu projector đã chạy, hãy dựng lại theo docs/vi/mat-may.md",
@@ -82,10 +89,17 @@ _SQLSTATES: Final = (
     (("28P01",), StoreFault.PASSWORD),
     (("28", "3D000", "42501"), StoreFault.LOGIN),
     (("3F000", "42P01", "42703"), StoreFault.TABLES),
+    (("53300",), StoreFault.CONNECTIONS),
     (("08", "57"), StoreFault.SILENT),
 )
 """Prefixes of PostgreSQL's error codes. The first match counts."""
 _CERTIFICATE_MARKERS: Final = ("certificate", "ssl error", "tlsv1 alert", "does not support ssl")
+_CONNECTIONS_MARKERS: Final = (
+    "remaining connection slots",
+    "too many clients",
+    "too many connections for",
+    "max number of clients",
+)
 _LOGIN_MARKERS: Final = (
     "authentication required",
     "already authenticated",
@@ -128,6 +142,7 @@ def fault_of(error: BaseException) -> StoreFault:
     if any(isinstance(cause, ssl.SSLCertVerificationError) for cause in _exception_chain(error)):
         return StoreFault.AUTHORITY
     for fault, markers in (
+        (StoreFault.CONNECTIONS, _CONNECTIONS_MARKERS),
         (StoreFault.AUTHORITY, _CERTIFICATE_MARKERS),
         (StoreFault.PASSWORD, _PASSWORD_MARKERS),
         (StoreFault.LOGIN, _LOGIN_MARKERS),

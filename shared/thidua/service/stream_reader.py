@@ -154,7 +154,8 @@ async def wait_for_redis(
         except BusyLoadingError:
             silent_since = time.monotonic()
         except (RedisError, OSError) as error:
-            if (fault := fault_of(error)) is not StoreFault.SILENT:
+            fault = fault_of(error)
+            if fault not in (StoreFault.SILENT, StoreFault.CONNECTIONS):
                 raise StoreRefusedError("Redis", fault) from error
             if time.monotonic() - silent_since > seconds:
                 raise TimeoutError(

@@ -61,7 +61,8 @@ REMEDIES: Final[dict[Kind, str]] = {
         )
     ),
     "database": both(
-        "Khởi động cơ sở dữ liệu và đọc nhật ký của nó.", "Start the database and read its log."
+        "Đọc nhật ký của cơ sở dữ liệu; nếu đã dừng, hãy khởi động lại.",
+        "Read the database's log, and start it if it has stopped.",
     ),
     "delivery": (
         both(

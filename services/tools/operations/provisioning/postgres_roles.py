@@ -11,9 +11,10 @@ def create_roles_sql(passwords: dict[str, str]) -> str:
         _ROLE.replace("@role@", role).replace("@password@", password)
         for role, password in passwords.items()
     )
-    return statements + _DATABASE
+    return _START + statements + _DATABASE + _EXISTING_DATABASE + _READER
 
 
+_START: Final = "\\set ON_ERROR_STOP on\n"
 _ROLE: Final = r"""
 SELECT 'CREATE ROLE @role@ LOGIN' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '@role@')\gexec
 ALTER ROLE @role@ PASSWORD '@password@';
@@ -27,6 +28,56 @@ SELECT 'CREATE DATABASE thidua OWNER reporting TEMPLATE template0 ENCODING UTF8'
   FROM pg_database
   WHERE datname = 'template0' AND NOT EXISTS (SELECT FROM pg_database WHERE datname = 'thidua')\gexec
 \connect thidua
-GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader;
-ALTER DEFAULT PRIVILEGES FOR ROLE reporting IN SCHEMA public GRANT SELECT ON TABLES TO reader;
+"""
+_EXISTING_DATABASE: Final = r"""
+-- A database that somebody else created may lack what the roles need.
+-- The messages are ASCII, because that database may have any encoding.
+DO $$
+DECLARE
+  other_owner name := (
+    SELECT tableowner FROM pg_tables
+    WHERE schemaname = 'public' AND tablename = 'generation' AND tableowner <> 'reporting'
+  );
+  anew text := 'Drop or rename the database thidua, and run this script again. The read models are rebuilt from the log.';
+BEGIN
+  IF getdatabaseencoding() <> 'UTF8' THEN
+    RAISE 'the database thidua has the encoding %, not UTF8', getdatabaseencoding() USING HINT = anew;
+  END IF;
+  IF other_owner IS NOT NULL THEN
+    RAISE 'the tables in the database thidua belong to %, not to reporting', other_owner USING HINT = anew;
+  END IF;
+  -- Without the right to give these, a grant only warns, or fails. The check below covers both.
+  BEGIN
+    SET LOCAL client_min_messages = error;
+    IF to_regnamespace('public') IS NULL THEN
+      CREATE SCHEMA public;
+    END IF;
+    GRANT CONNECT ON DATABASE thidua TO reporting, reader;
+    -- With NOINHERIT, even the database's owner must take the role that owns the schema.
+    PERFORM set_config('role', pg_get_userbyid(nspowner), true) FROM pg_namespace
+      WHERE nspname = 'public' AND pg_has_role(nspowner, 'MEMBER');
+    GRANT USAGE, CREATE ON SCHEMA public TO reporting;
+    GRANT USAGE ON SCHEMA public TO reader;
+    RESET ROLE;
+  EXCEPTION WHEN insufficient_privilege THEN
+    NULL;
+  END;
+  IF to_regnamespace('public') IS NULL OR NOT (
+    has_database_privilege('reporting', 'thidua', 'CONNECT')
+    AND has_database_privilege('reader', 'thidua', 'CONNECT')
+    AND has_schema_privilege('reporting', 'public', 'USAGE')
+    AND has_schema_privilege('reporting', 'public', 'CREATE')
+    AND has_schema_privilege('reader', 'public', 'USAGE')
+  ) THEN
+    RAISE '% cannot let reporting and reader use the schema public of the database thidua', current_user
+      USING HINT = 'Run this script as the owner of that database and schema, or as a superuser. Or else: ' || anew;
+  END IF;
+END $$;
+"""
+_READER: Final = r"""
+-- As reporting, because an administrator with NOINHERIT does not have its rights.
+SET ROLE reporting;
+SELECT format('GRANT SELECT ON public.%I TO reader', tablename) FROM pg_tables
+  WHERE schemaname = 'public' AND tableowner = 'reporting'\gexec
+ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT SELECT ON TABLES TO reader;
 """
