@@ -1,8 +1,12 @@
 """The proxy in front of the processes of one machine."""
 
-import httpx
+import socket
+from concurrent.futures import ThreadPoolExecutor
 
-from services.tools.runtime.proxy import create_proxy_app
+import httpx
+import pytest
+
+from services.tools.runtime.proxy import create_proxy_app, serve_proxy
 
 
 async def test_an_address_that_is_too_long_to_forward_is_the_clients_error():
@@ -16,3 +20,13 @@ async def test_an_address_that_is_too_long_to_forward_is_the_clients_error():
 
     async with httpx.AsyncClient(transport=httpx.ASGITransport(with_long_query)) as client:
         assert (await client.get("http://site/v1/receipt")).status_code == 414
+
+
+@pytest.mark.slow
+def test_a_request_that_waits_when_the_proxy_stops_is_told_to_retry():
+    with socket.create_server(("127.0.0.1", 0)) as silent, ThreadPoolExecutor() as threads:
+        with serve_proxy(0, lambda _: f"http://127.0.0.1:{silent.getsockname()[1]}") as site:
+            waiting = threads.submit(httpx.get, f"{site}/v1/feed?wait=25", timeout=60)
+            forwarded, _ = silent.accept()
+        forwarded.close()
+        assert (waiting.result().status_code, waiting.result().headers["retry-after"]) == (503, "2")

@@ -121,13 +121,22 @@ def create_proxy_app(
         try:
             return await _relay(await _send_with_retry(client, outgoing))
         except httpx.TransportError:
-            return PlainTextResponse(UNAVAILABLE, 503, {"retry-after": "2"})
+            return _unavailable()
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
-        response = await forward_request(Request(scope, receive))
+        try:
+            response = await forward_request(Request(scope, receive))
+        except asyncio.CancelledError:
+            # A stopping server cancels the requests that still wait, and would answer them with 500.
+            await _unavailable()(scope, receive, send)
+            raise
         await response(scope, receive, send)
 
     return app
+
+
+def _unavailable() -> Response:
+    return PlainTextResponse(UNAVAILABLE, 503, {"retry-after": "2"})
 
 
 async def _send_with_retry(client: httpx.AsyncClient, outgoing: httpx.Request) -> httpx.Response:
