@@ -262,8 +262,8 @@ def _next_steps(*, has_new_read_models: bool) -> Iterator[str]:
         both("Để quay lại bản cũ", "to roll back"),
         ": ",
         both(
-            f"dừng {process}, {back}khởi động bản cũ; sổ đã có sự kiện mà bản cũ không biết thì chỉ còn bản sao lưu.",
-            f"stop {process}, {back}start the old release; once the log contains events that the old release does not know, you can roll back only by restoring the backup.",
+            f"dừng {process}, {back}khởi động bản cũ; sổ đã có sự kiện mà bản cũ không biết thì phải dùng bản cũ khôi phục bản sao lưu vừa lập ở trên, và mất các mục ghi sau đó.",
+            f"stop {process}, {back}start the old release; once the log contains events that the old release does not know, you can roll back only by restoring the backup named above with the old release, which loses the later entries.",
         ),
     )
 
