@@ -179,3 +179,30 @@ def test_every_command_of_the_first_hour_goes_through_the_script():
     }
     assert programs - harmless == {"deploy/example"}
     assert not re.findall(r"`(?:docker|make|deploy/admin) ", PAGE.read_text("utf-8"))
+
+
+CONTAINER = r"""#!/usr/bin/env bash
+case $* in
+  "volume ls "*) echo "$VOLUMES" ;;
+  *" --file - config "*) cat > /dev/null ;;
+  *" --entrypoint sh operator -c "*) cd "$HERE/publisher" && exec sh -c "${*: -1}" ;;
+esac
+"""
+KEY_JOIN = r"""#!/bin/sh
+read -r link
+[ ! -e thidua.toml ] || exit 2
+case $link in *"#x"*) exit 3 ;; esac
+echo "$link" > thidua.toml
+"""
+"""A stand-in for ``thidua key join``, which overwrites no settings, and refuses a secret that begins with x."""
+
+
+def test_another_link_replaces_a_wrong_one_unless_it_is_refused(folder):
+    (folder / "publisher").mkdir()
+    (folder / "docker").write_text(CONTAINER)
+    (folder / "thidua").write_text(KEY_JOIN)
+    (folder / "thidua").chmod(0o755)
+    for letter, code, joined in (("a", 0, "a"), ("b", 0, "b"), ("x", 3, "b")):
+        result = example(folder, "join", LINK.replace(SECRET, letter * len(SECRET)))
+        assert result.returncode == code, result.stderr
+        assert f"#{joined}" in (folder / "publisher" / "thidua.toml").read_text()
