@@ -26,7 +26,7 @@ def add_subscribers(
     streams = Names(settings.partition)
     service = DecidingService(JUDGE, event_log, settings)
     # There is no consumer group. Each router's middleware resumes after its reader's position, repeats a batch
-    # after a passing error such as a lost connection, and halts the subscriber after any other.
+    # after a transient error such as a lost connection, and halts the subscriber after any other.
     inbox = OrderedRouter(service.inbox_reader)
     log = OrderedRouter(service.log_reader)
 

@@ -38,7 +38,7 @@ def add_subscriber(
     # An entry's stream id is "<position>-0".
     reader = OrderedReader(lambda: f"{projector.position}-0", gather=GATHER_SECONDS)
     # There is no consumer group. The router's middleware resumes after the reader's position, repeats a batch
-    # after a passing error such as a lost connection, and halts the subscriber after any other.
+    # after a transient error such as a lost connection, and halts the subscriber after any other.
     log = OrderedRouter(reader)
 
     @log.subscriber(
