@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.log.timeline import recorded_facts
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
@@ -31,12 +31,9 @@ def find_earlier_result(read: ReadSnapshot, entry: TimelineEntry) -> int | None:
     for kind, fields in _DERIVED_RESULTS.items():
         types = set(wire_names(kind))
         if entry.type in types:
-            found = read.values(
-                timeline, "position", "facts", subject=entry.subject, type=types, outcome="recorded"
-            )
             same = (
                 position
-                for position, facts in found
+                for position, facts in recorded_facts(read, entry.subject, types).items()
                 if position < entry.position
                 and all(facts[name] == entry.facts[name] for name in fields)
             )

@@ -34,7 +34,7 @@ from services.reporting.snapshot import read_snapshot
 from thidua.client.feed import GapFiller, HistoryLostError
 from thidua.clock import to_ms
 from thidua.contracts import wire_names
-from thidua.contracts.units import LogRestored, RegulationIssued, TextWithheld
+from thidua.contracts.units import LogRestored, RegulationIssuedV4, TextWithheld
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -121,7 +121,7 @@ class Intake:
         self, event: FeedEvent[Any], *, is_history: bool
     ) -> list[tuple[str, Notice]]:
         found = [(event.subject, notice) for notice in notices_for(event, is_history=is_history)]
-        if isinstance(event.data, RegulationIssued) and not is_history:
+        if isinstance(event.data, RegulationIssuedV4) and not is_history:
             with read_snapshot(self.source.engine) as read:
                 found += [
                     (one.cycle, regulation_notice(one.cycle))

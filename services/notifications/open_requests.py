@@ -9,8 +9,8 @@ from services.reporting.projections.awards.progress_queries import read_award_pr
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.leadership import offices_to_elect_again
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
-from services.reporting.projections.scoring.scores import adjustments
-from services.reporting.projections.year.cycles import cycles, find_cycle, steps
+from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.year.cycles import find_cycle, has_registered, was_opened_by
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -32,11 +32,10 @@ def can_be_met(read: ReadSnapshot, link: str, entry: TimelineEntry, owner: str) 
 def _may_register(read: ReadSnapshot, cycle: str, entry: TimelineEntry, owner: str) -> bool:
     """Registration needs both the opened year and its regulation, so the later of the two asks for it."""
     regulation = cycle_regulation(read, cycle)
-    year = read.first(cycles, cycle=cycle)
-    if regulation is None or year is None or (year["opened_at"] or 0) > entry.position:
+    if regulation is None or not was_opened_by(read, cycle, entry.position):
         return False
-    is_amendment = entry.subject != cycle and entry.replaces is not None
-    if is_amendment or read.first(steps, cycle=cycle, unit=owner, step="registration"):
+    is_correction = entry.subject != cycle and entry.replaces is not None
+    if is_correction or has_registered(read, cycle, owner):
         return False
     deadline = regulation.deadlines.registration
     return deadline is None or snapshot_day(read) <= deadline.last_day
@@ -50,7 +49,7 @@ def _awaits_approval(read: ReadSnapshot, cycle: str, entry: TimelineEntry, owner
         row["position"] == entry.position
         and row["by"] == row["unit"] != owner
         and row["approved_at"] is None
-        for row in read.rows(adjustments, cycle=cycle)
+        for row in read_unit_scores(read, cycle, entry.unit or "").adjustments
     )
 
 

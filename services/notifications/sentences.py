@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.progress_queries import read_award_progress
-from services.reporting.projections.commendations import commendations
+from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.officers.leadership import (
     acting_officers,
     offices_to_elect_again,
@@ -16,9 +16,8 @@ from services.reporting.projections.officers.leadership import (
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import title_names
-from services.reporting.projections.scoring.ranking import standings
+from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
-from services.reporting.projections.scoring.scores import protests
 from services.reporting.projections.voting.ballot_queries import ballot_details, ballot_names
 from services.reporting.projections.voting.conclusion import (
     describe_ballot_outcome,
@@ -66,10 +65,12 @@ def with_own_figures(read: ReadSnapshot, entry: TimelineEntry, sentence: str, un
     """Return an entry's *sentence* for one recipient. That of a ranking is followed by the unit's own line."""
     if entry.type not in wire_names(u.RankingConsolidatedV3):
         return sentence
-    lines = read.rows(standings, cycle=entry.subject, version=entry.facts["version"])
-    for line in lines:
-        if line["unit"] == unit:
-            place = f"xếp hạng {line['rank']}/{len(lines)}, với {_points(line['total'])} điểm"
+    ranking = find_ranking(read, entry.subject, int(entry.facts["version"]))
+    if ranking is None:
+        return sentence
+    for line in ranking.rows:
+        if line.unit == unit:
+            place = f"xếp hạng {line.rank}/{len(ranking.rows)}, với {_points(line.total)} điểm"
             return _followed_by(sentence, f"Quý cơ quan {place}")
     return _followed_by(sentence, "Quý cơ quan không có trong bảng xếp hạng")
 
@@ -127,9 +128,9 @@ def _with_reward_change(read: ReadSnapshot, entry: TimelineEntry) -> str:
             sentence = _followed_by(sentence, f"Tiền thưởng mới là {_money(award.reward)}")
         if award.ended_position == entry.position and award.state == "revoked":
             sentence = _with_repayment(sentence, award.reward)
-    for row in read.rows(commendations, cycle=entry.subject):
-        if row["ended_at"] == entry.position:
-            sentence = _with_repayment(sentence, row["reward"])
+    for commendation in list_commendations(read, entry.subject):
+        if commendation.ended_at == entry.position:
+            sentence = _with_repayment(sentence, commendation.reward)
     return sentence
 
 
@@ -141,7 +142,7 @@ def _with_repayment(sentence: str, reward: int | None) -> str:
 
 def _with_answered_points(read: ReadSnapshot, entry: TimelineEntry) -> str:
     """Return the answer to a protest, followed by the points that it gives, which may not be those claimed."""
-    for row in read.rows(protests, cycle=entry.subject):
+    for row in read_unit_scores(read, entry.subject, entry.unit or "").protests:
         if row["answered_at"] == entry.position and row["outcome"] == "upheld" and row["points"]:
             what = "Điểm thưởng, điểm trừ này"
             if row["criterion"]:

@@ -71,7 +71,9 @@ def test_mail_that_is_already_written_stops_on_the_day_on_which_its_unit_ends(lo
     assert service.outbox.pending() == []
 
 
-def test_registration_is_asked_for_once_when_the_opened_year_gets_its_regulation(log, service):
+def test_registration_is_asked_of_those_who_owe_it_when_the_opened_year_gets_its_regulation(
+    log, service
+):
     later = "BVHTTDL/BGPB/2021"
     issued = regulation().model_copy(update={"year": 2021, "deadlines": Deadlines()})
     log.add(MINISTRY, u.CycleOpened(), later)
@@ -82,8 +84,10 @@ def test_registration_is_asked_for_once_when_the_opened_year_gets_its_regulation
 
     assert mails.keys() == set(UNITS)
     assert f"/CBG/den-viec/{later}/participation-registered\n" in mails["CBG"].body
+    aim = u.Aim(title=issued.titles[0].code)
+    log.add("/units/CBG", u.ParticipationRegistered(unit="CBG", aims=(aim,)), later)
     log.add(MINISTRY, issued.model_copy(update={"basis": "TT 08/2020/TT-BVHTTDL"}))
-    assert service.mails() == {}
+    assert service.mails().keys() == set(UNITS) - {"CBG"}
 
 
 def test_all_members_learn_of_an_ended_term_and_who_leads_now(log, service):

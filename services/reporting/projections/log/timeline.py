@@ -210,6 +210,16 @@ def find_timeline_entry(
     return None if row is None else _describe_rows(read, [row])[0]
 
 
+def recorded_facts(
+    read: ReadSnapshot, subject: str, types: Iterable[str]
+) -> dict[int, dict[str, Any]]:
+    """Return the facts of a subject's recorded events of some wire types, by position."""
+    found = read.values(
+        timeline, "position", "facts", subject=subject, type=set(types), outcome="recorded"
+    )
+    return dict(found)
+
+
 def timeline_entries_at_positions(
     read: ReadSnapshot, positions: Iterable[int]
 ) -> dict[int, TimelineEntry]:

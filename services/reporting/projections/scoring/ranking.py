@@ -279,8 +279,8 @@ class Ranking:
     change_reason: str | None = None
     changed_at: int | None = None
     contested: bool = False
-    approved_by: str | None = field(default=None, kw_only=True)
     """Whether a unit disputes something that was recorded on its behalf, and has no answer yet."""
+    approved_by: str | None = field(default=None, kw_only=True)
     outdated: bool = False
     """Whether this version was replaced, scoring was reopened, or the facts now give a different ranking."""
     outdated_units: list[str] = field(default_factory=list)

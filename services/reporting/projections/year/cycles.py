@@ -467,6 +467,17 @@ def find_cycle(read: ReadSnapshot, cycle: str) -> Cycle | None:
     return None if row is None else _build_cycle(row)
 
 
+def was_opened_by(read: ReadSnapshot, cycle: str, position: int) -> bool:
+    """Return whether the cycle is known, and no entry after *position* opened it."""
+    row = read.first(cycles, cycle=cycle)
+    return row is not None and (row["opened_at"] or 0) <= position
+
+
+def has_registered(read: ReadSnapshot, cycle: str, unit: str) -> bool:
+    """Return whether *unit* has registered its participation in a cycle."""
+    return read.first(steps, cycle=cycle, unit=unit, step="registration") is not None
+
+
 def conclusion_time(read: ReadSnapshot, cycle: str) -> str | None:
     """Return when a pledge was concluded. Papers are entered in any order, so the last answer entered may not be the latest."""
     row = read.first(pledges, cycle=cycle)
