@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import json
 import warnings
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from services.archive import sealing as sealing_module
 from services.archive.gatekeeper import WriteGateController
 from services.archive.sealing import LogArchiver
 from services.archive.store import Archive
@@ -21,6 +24,7 @@ from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, 
 from thidua.log.names import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.stream_reader import new_broker, new_client, wait_for_redis
+from thidua.signing import parse_jws
 from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
@@ -162,6 +166,28 @@ async def test_a_host_that_is_ahead_closes_a_growing_log_only_once(redis_url, tm
             assert (await log.gate()).is_open
         finally:
             archive.stop()
+
+
+@pytest.mark.parametrize(("type_", "waits"), [("chair-elected", False), ("vote-cast", True)])
+async def test_a_quiet_archive_ends_its_pause_only_for_a_services_event(
+    redis_url, tmp_path, year, monkeypatch, type_, waits
+):
+    pauses = []
+
+    async def pause(seconds):
+        pauses.append(seconds)
+
+    signed = [json.loads(raw).get("jws") for _, raw in year.raw]
+    matches = [bool(jws) and type_.encode() in parse_jws(jws).payload for jws in signed]
+    position, raw = year.raw[matches.index(True)]
+    async with new_client(redis_url) as client:
+        log = RedisLog(client, Names())
+        await client.xadd(log.names.log, {"e": raw}, id=f"{position}-0")
+        archiver = sealing_in(tmp_path, new_broker(redis_url, "reporting"), log, {})
+        monkeypatch.setattr(sealing_module, "asyncio", SimpleNamespace(sleep=pause))
+        await archiver._gather_entries(position - 1, is_quiet=True)
+
+    assert (sum(pauses) == pytest.approx(sealing_module.SEAL_SECONDS)) is waits
 
 
 def sealing_in(

@@ -337,8 +337,8 @@ def rules_of(
     )
 
 
-def _counted_years(target: p.Target, pledge: p.PledgeDrafted | None) -> str:
-    if not (isinstance(target, p.TargetV2) and isinstance(pledge, p.PledgeDraftedV2)):
+def _counted_years(target: p.Target, pledge: p.PledgeDraftedV3 | None) -> str:
+    if pledge is None or not isinstance(target, p.TargetV2):
         return ""
     words = pledge.until and describe_counted_years(target.years, str(pledge.until))
     if not words:

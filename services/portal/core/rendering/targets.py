@@ -9,7 +9,6 @@ from thidua.contracts._pass_fail import PASSED, is_pass_fail_limit
 from thidua.words._targets import describe_counted_years
 
 if TYPE_CHECKING:
-    from services.portal.core.rendering.formatting import Formatter
     from services.reporting.projections.pledge.counted_results import CountedResult
     from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
@@ -30,10 +29,24 @@ class Target(Protocol):
     def years(self) -> str: ...
 
 
+class _Language(Protocol):
+    """What the wording needs of a formatter."""
+
+    def t(self, vietnamese: str, english: str) -> str: ...
+
+    def year(self, year: int) -> str: ...
+
+    def label(self, kind: str, code: str | None) -> str: ...
+
+    def number(self, raw: str | int | None) -> str: ...
+
+    def pass_or_fail(self, result: Decimal | str) -> str: ...
+
+
 class TargetWording:
     """The wording of the targets of a pledge that lasts *until* a year, or only for its own if that is ``None``."""
 
-    def __init__(self, formatter: Formatter, until: int | None) -> None:
+    def __init__(self, formatter: _Language, until: int | None) -> None:
         self._formatter = formatter
         self._until = until
 

@@ -70,13 +70,13 @@ class PortalAccessCallbacks:
 
     async def load_key_directory(self) -> KeyDirectory | None:
         """Return the registered signing keys, or ``None`` while the log's archive cannot be read."""
-        try:
-            # A whole hall asks at once, and a thread for each phone would cost more than the answer.
-            ledger = self._live.current_snapshot() or await asyncio.to_thread(
-                self._live.latest_snapshot
-            )
-        except ThiduaError:
-            return None
+        # A whole hall asks at once, and a thread for each phone would cost more than the answer.
+        ledger = self._live.current_snapshot()
+        if ledger is None:
+            try:
+                ledger = await asyncio.to_thread(self._live.latest_snapshot)
+            except ThiduaError:
+                return None
         registries = [ledger.registry(code) for code in ledger.authorities()]
         return KeyDirectory(registries, ledger.now(WallClock().now()))
 
