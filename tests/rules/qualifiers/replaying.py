@@ -127,10 +127,11 @@ def _read(outlets, chair):
         yield f"paper {name.partition('/')[0]}", _text(outlets.paper, name)
     for kind in ("ket-qua", "tu-cham"):
         yield f"form {kind}", _text(lambda kind: _sheet_text(outlets.site_form(kind)), kind)
-    for _, body in outlets.new_mails():
-        for item, link in mail_items(body):
-            page = re.sub(rf".*{CYCLE}/?|/[A-Z]+$", "", link)
-            yield f"mail {page.partition('/')[0]}", item
+    # Mails leave in the order of their random IDs.
+    mailed = sorted(pair for _, body in outlets.new_mails() for pair in mail_items(body))
+    for item, link in mailed:
+        page = re.sub(rf".*{CYCLE}/?|/[A-Z]+$", "", link)
+        yield f"mail {page.partition('/')[0]}", item
 
 
 def _text(read, name):
