@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.log.timeline import recorded_facts
 from services.reporting.projections.officers.leadership import (
     acting_officers,
     offices_to_elect_again,
@@ -120,6 +121,15 @@ def _with_acting_chair(read: ReadSnapshot, entry: TimelineEntry) -> str:
     return _followed_by(entry.vi, f"{terms.say('Đơn vị điều hành cụm hiện nay')}: {name}")
 
 
+def _with_closed_scoring(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return a withdrawal's sentence. That of reopened scoring says if it has been closed again since."""
+    closings = recorded_facts(read, entry.subject, wire_names(u.ScoringClosed))
+    is_reopening = entry.facts.get("event") == u.ScoringClosed.word()
+    if is_reopening and any(position > entry.position for position in closings):
+        return _followed_by(entry.vi, "Sau đó, điểm đã được chốt lại")
+    return entry.vi
+
+
 def _with_reward_change(read: ReadSnapshot, entry: TimelineEntry) -> str:
     """Return the sentence of a revocation or a downgrade, followed by what becomes of the mailed reward."""
     sentence = entry.vi
@@ -194,6 +204,7 @@ _FULLER_KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, TimelineEntry
     c.CommendationRevoked: _with_reward_change,
     s.ScoresAgreed: _with_scored_points,
     u.CrossCheckRecordedV3: _with_scored_points,
+    u.CycleEventWithdrawn: _with_closed_scoring,
     u.ProtestResolvedV2: _with_answered_points,
 }
 _FULLER_SENTENCES: Final = {

@@ -114,7 +114,7 @@ def format_minutes(minutes: CountingMinutes) -> str:
         figures = f"\t{slips.issued}\t{slips.returned}\t{slips.valid}"
     lines = [
         f"{minutes.cycle} · {ballot.ballot} · {ballot.about}",
-        concat(both("Hình thức", "mode"), "\t", _label("mode", ballot.mode)),
+        concat(both("Hình thức", "mode"), "\t", _label(*ballot.method_label)),
         concat(both("Tình trạng", "state"), "\t", _label("ballot state", ballot.state)),
         concat(
             both("Phát, thu, hợp lệ", "issued, returned, valid"),

@@ -87,11 +87,13 @@ class ActingOfficers:
     ``chair`` is the acting chair. ``instead_of`` is the elected chair that it replaces, if that unit has
     merged, left, ended its term or is not recognised yet. If ``chair`` is ``None``, the authority must appoint a unit.
     The ``deputies`` act whenever the chair is absent, and are in order of appointment.
+    ``is_deputising`` is set if the acting chair is a deputy, because the chair's seat was vacated.
     """
 
     chair: str | None
     instead_of: str | None
     deputies: tuple[str, ...]
+    is_deputising: bool = False
 
     @property
     def units(self) -> tuple[str, ...]:
@@ -109,7 +111,10 @@ def officers_on(
     if elected is not None and elected.unit != chair:
         replaced = elected.unit
     deputies = dict.fromkeys(acting_deputies(registry, frame, before, day, version))
-    return ActingOfficers(chair, replaced, tuple(unit for unit in deputies if unit != chair))
+    seats = named_seats(registry, frame._on(day), day)
+    is_vacated = any(seat.office == "chair" and seat.is_vacated for seat in seats)
+    others = tuple(unit for unit in deputies if unit != chair)
+    return ActingOfficers(chair, replaced, others, is_vacated and chair in deputies)
 
 
 def former_officers(

@@ -329,7 +329,8 @@ def _chair_actions(context: Context) -> Iterator[Offer]:
     yield _available_draft_action(cycle, before, context.members, until)
     if cycle.opened is not None:
         sent = p.PledgeSent(version=cycle.opened.version)
-        yield Offer(sent, cycle.frame.subject, frozenset({"document"}), until, is_required=True)
+        is_owed = not cycle.sent
+        yield Offer(sent, cycle.frame.subject, frozenset({"document"}), until, is_required=is_owed)
 
 
 def _deadline(context: Context) -> Deadline | None:

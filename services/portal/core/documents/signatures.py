@@ -35,7 +35,10 @@ def chair_signature_blocks(data: DocumentData, *recipients: str) -> tuple[Block,
     chair = data.officers.chair
     signer = issuer_signer(data, data.cluster_name)
     unit = [data.unit_full_name(chair)] if chair else []
-    if chair and len(signer.roles) == 1:
+    office_lines = 1
+    if data.officers.is_deputising:
+        office_lines = 2
+    if chair and len(signer.roles) == office_lines:
         # The unit's seal is used, so the block names the signer's position there, as it does a deputy's.
         unit = [unit_signer(data, chair).issuer]
     roles = (data.apply_cluster_terms("TM. Cụm thi đua"), *signer.roles, *unit)
@@ -94,7 +97,11 @@ def issuer_signer(data: DocumentData, issuer: str | None) -> Signer:
         if chair
         else _ask_signer(data, data.cluster, data.cluster_name, title)
     )
-    return Signer(data.chair_title_in_full, roles_for_chair(title, own.roles), own.name)
+    roles = roles_for_chair(title, own.roles)
+    if data.officers.is_deputising:
+        deputy = data.apply_cluster_terms("Cụm phó")
+        roles = (f"KT. {title}", *roles_for_chair(deputy, own.roles))
+    return Signer(data.chair_title_in_full, roles, own.name)
 
 
 def unit_signer(data: DocumentData, unit: str) -> Signer:

@@ -170,13 +170,21 @@ def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> st
     """Return who proposed a decision. The log has no proposal for an award that replaces another."""
     if all(award.replaces for award in awards):
         return data.details.line("nguoi-de-nghi", "Theo đề nghị của")
-    if not issuer:
+    if not issuer and _needs_council(data, awards[0].award):
         return f"{data.cluster_name} và Hội đồng Thi đua - Khen thưởng"
+    if not issuer:
+        return data.cluster_name
     if issuer != data.cluster_name:
         return signer_title_for_organisation(data.authority_name).in_full
     if awards[0].proposal_position and (held := proposing_conference(data, awards[0])):
         return f"Hội nghị tại Biên bản {cite_minutes(data, held)}"
     return data.apply_cluster_terms("các đơn vị trong Cụm")
+
+
+def _needs_council(data: DocumentData, code: str) -> bool:
+    if data.regulation is None:
+        return True
+    return all(title.council for title in data.regulation.titles if title.code == code)
 
 
 def _replaced_awards(data: DocumentData, awards: list[Award]) -> Iterator[Paragraph]:

@@ -231,6 +231,8 @@ def _attendance_blocks(
     presiding = f", {data.unit_full_name(conference.presiding)}" if conference.presiding else ""
     if conference.chair_absent:
         presiding += f" ({data.apply_cluster_terms('thay Cụm trưởng')}: {conference.chair_absent})"
+    elif conference.presiding == data.officers.chair and data.officers.is_deputising:
+        presiding += data.apply_cluster_terms(", Cụm phó")
     elif conference.presiding == data.officers.chair:
         presiding += data.apply_cluster_terms(", Cụm trưởng")
     if guests := data.details.line("dai-bieu", "Đại biểu mời", ""):

@@ -29,7 +29,7 @@ from services.reporting.projections.recording.records import (
     read_paper_records,
 )
 from services.reporting.projections.reports.report_queries import list_reports
-from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import (
     list_cross_check_teams,
@@ -183,6 +183,9 @@ class CycleView:
         """The steps that nobody is asked to do: those that are unused or can no longer matter."""
         if self.is_ranked:
             return self.unused_steps.union(_STEP_OF_EVENT.values(), _SCORED_STEPS)
+        if cycle_regulation(self.request.read, self.cycle) is None:
+            # A registration names the regulation's titles.
+            return self.unused_steps | {"registration"}
         return self.unused_steps
 
     @property

@@ -82,8 +82,13 @@ def _officers_to_recognise(data: DocumentData) -> list[OfficerStep]:
     officers = read_officers(data.read, data.cycle)
     holders = [*officers.holders("chair"), *officers.holders("deputy")]
     steps = [step for step in officers.history if step.status != "ended"]
-    appointments = (step for step in steps if step.status not in {"recognised", "refused"})
+    appointments = [step for step in steps if step.status not in {"recognised", "refused"}]
     last_appointment = max((step.position for step in appointments), default=0)
+    # Whoever was recognised before the day of the last appointment has a decision already.
+    last_day = max((step.on or "" for step in appointments), default="")
+    holders = [
+        step for step in holders if step.status != "recognised" or (step.on or "") >= last_day
+    ]
     newest = {(step.office, step.unit): step for step in steps}
     named = (
         step

@@ -192,6 +192,9 @@ def build_pledge_document(data: DocumentData) -> OfficialDocument | None:
     )
     awaited = (item.unit for item in agreed.signatures if item.answer == "open")
     later = {*signed, *awaited}.difference(members) | (signed.keys() & declined.keys())
+    refusal = "Đơn vị không ký giao ước:"
+    if signed.keys() & declined.keys() and agreed.term:
+        refusal = f"Đơn vị không ký giao ước năm {data.formatter.year(agreed.term.first)}:"
     has_theme = agreed.theme and agreed.theme != f"Giao ước thi đua năm {data.year_label}"
     lasting = (
         f"Giao ước có hiệu lực từ năm {data.formatter.year(agreed.term.first)} đến hết năm "
@@ -218,7 +221,7 @@ def build_pledge_document(data: DocumentData) -> OfficialDocument | None:
         ),
         *((Paragraph(lasting),) if lasting else ()),
         *list_with_introduction(
-            Paragraph("Đơn vị không ký giao ước:"),
+            Paragraph(refusal),
             (
                 f"{data.unit_full_name(unit)}, lý do: {answer.reason}"
                 for unit, answer in declined.items()

@@ -51,6 +51,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
+    from services.reporting.projections.pledge.pledge_queries import Pledge
 
 
 def build_cluster_report(data: DocumentData) -> OfficialDocument:
@@ -101,7 +102,10 @@ def build_cluster_report(data: DocumentData) -> OfficialDocument:
 
 def _membership_lines(data: DocumentData) -> list[Paragraph]:
     chairs = [data.officers.chair] if data.officers.chair else []
-    offices = (("Cụm trưởng", chairs), ("Cụm phó", data.officers.deputies))
+    first = "Cụm trưởng"
+    if data.officers.is_deputising:
+        first = "Cụm phó điều hành thay Cụm trưởng"
+    offices = ((first, chairs), ("Cụm phó", data.officers.deputies))
     officers = "; ".join(
         f"{data.apply_cluster_terms(office)} là {' và '.join(map(data.unit_full_name, units))}"
         for office, units in offices
@@ -156,8 +160,7 @@ def _activity_sentences(data: DocumentData) -> tuple[str, ...]:
     if launch := find_campaign_launch(data.read, data.cycle):
         lines.append(f"Phát động phong trào thi đua với chủ đề “{launch['theme']}”")
     if (agreed := find_pledge(data.read, data.cycle)) and agreed.signed_units:
-        signed = f"{len(agreed.signed_units)}/{len(agreed.signatures)}"
-        lines.append(f"Tổ chức ký kết giao ước thi đua, có {signed} đơn vị ký")
+        lines.append(_pledge_sentence(data, agreed))
     lines += [
         f"Tổ chức hội nghị sơ kết {format_date(review['held_on'])} tại {review['place']}"
         for review in data.read.rows(conferences.reviews, cycle=data.cycle)
@@ -168,6 +171,15 @@ def _activity_sentences(data: DocumentData) -> tuple[str, ...]:
         if data.precedes_signing(inspection.held_on)
     ]
     return tuple(lines)
+
+
+def _pledge_sentence(data: DocumentData, pledge: Pledge) -> str:
+    if pledge.term is None or pledge.term.first == data.year:
+        signed = f"{len(pledge.signed_units)}/{len(pledge.signatures)}"
+        return f"Tổ chức ký kết giao ước thi đua, có {signed} đơn vị ký"
+    first = data.formatter.year(pledge.term.first)
+    bound = f"{len({*pledge.signed_units} & {*data.units})}/{len(data.units)}"
+    return f"Tiếp tục thực hiện giao ước thi đua ký từ năm {first}, có {bound} đơn vị đã ký"
 
 
 def _describe_all_units(

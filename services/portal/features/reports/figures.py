@@ -250,16 +250,18 @@ def describe_missed_targets(data: DocumentData, figures: list[ReportedFigure], u
 
 
 def describe_units_on_target(data: DocumentData, figures: list[ReportedFigure]) -> list[Paragraph]:
-    """Return one sentence on the units that met every target for which they have a result, if any did."""
-    reporting = {unit for figure in figures if figure.target for unit in figure.values}
+    """Return one sentence on the units that met every due target for which they have a result, if any did."""
+    due = [figure for figure in figures if figure.target and not figure.target.ahead]
+    reporting = {unit for figure in due for unit in figure.values}
     units = data.sort_as_listed(
-        unit for unit in reporting if not describe_missed_targets(data, figures, unit)
+        unit for unit in reporting if not describe_missed_targets(data, due, unit)
     )
-    text = (
-        f"Có {len(units):02} đơn vị đạt tất cả chỉ tiêu đã báo cáo: {data.join_unit_names(units)}."
-    )
+    targets = "chỉ tiêu đã báo cáo"
+    if any(figure.target and figure.target.ahead and figure.values for figure in figures):
+        targets = "chỉ tiêu đã đến hạn và đã báo cáo"
+    text = f"Có {len(units):02} đơn vị đạt tất cả {targets}: {data.join_unit_names(units)}."
     if units and {*units} == {*data.units}:
-        text = f"Cả {len(units):02} đơn vị đều đạt các chỉ tiêu đã báo cáo."
+        text = f"Cả {len(units):02} đơn vị đều đạt các {targets}."
     return [Paragraph(text)] if units else []
 
 

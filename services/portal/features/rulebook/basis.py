@@ -46,13 +46,17 @@ class Basis:
             is_required=True,
         )
         named = next(iter(year.recorded.all(b.OfficerCarriedOver)), None)
+        label = t(
+            "Ngày thông qua quy chế, cử đơn vị đứng đầu",
+            "Date on which the rules were adopted and the chair named",
+        )
+        if self.rulebook:
+            # From then on the cell shows only the rulebook's date.
+            label = t("Ngày thông qua quy chế", "Date on which the rules were adopted")
         self.day = year.cell(
             DAY_KEY,
             "day",
-            t(
-                "Ngày thông qua quy chế, cử đơn vị đứng đầu",
-                "Date on which the rules were adopted and the chair named",
-            ),
+            label,
             self.rulebook.data.adopted_on if self.rulebook else named and named.data.elected_on,
             lock if named and not self.rulebook else year.lock_reason(OFFICER, self.rulebook),
             recorded_item=self.rulebook,

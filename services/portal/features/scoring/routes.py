@@ -16,6 +16,7 @@ from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, require
 from services.portal.features.scoring.exemptions import exemption_sentence, exemptions_of_ranking
 from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.log.timeline import recorded_facts
 from services.reporting.projections.nominations import list_eligibility_results
 from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.registry.unit_queries import find_unit
@@ -33,8 +34,10 @@ from services.reporting.projections.scoring.score_queries import (
 )
 from services.reporting.projections.scoring.total_parts import parts_beside_reasons
 from services.reporting.snapshot import ReadSnapshot
+from thidua.contracts import wire_names
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
+from thidua.contracts.units import RankingConsolidatedV3
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -86,6 +89,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "exemption_sentence": exemption_sentence,
                 "recording": record_summary(read, cycle, score_positions(read, cycle)),
                 "versions": versions,
+                "is_repeated": found_ranking and _was_consolidated_again(read, found_ranking),
                 "is_agreed": has_agreed_scores(read, cycle),
                 "table": rules.rules.scoring if rules else None,
                 "replaced": found_ranking and find_ranking(read, cycle, found_ranking.version - 1),
@@ -110,6 +114,12 @@ def _pages(site: Site, language: str) -> APIRouter:
         )
 
     return routes
+
+
+def _was_consolidated_again(read: ReadSnapshot, ranking: Ranking) -> bool:
+    """Return whether scoring was closed again with the same result, so that *ranking* has the later date."""
+    published = recorded_facts(read, ranking.cycle, wire_names(RankingConsolidatedV3))
+    return [facts["version"] for facts in published.values()].count(ranking.version) > 1
 
 
 FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])

@@ -294,11 +294,7 @@ class _MinutesBodyBuilder:
             registered = registered_units(self.data.read, self.data.cycle, ballot.ballot)
             if missing := [unit for unit in ballot.roll if unit not in registered]:
                 lines.append(f"Không đăng ký nên không được bỏ phiếu: {join(missing)}.")
-        method = (
-            formatter.label("vote method", ballot.recorded.method)
-            if ballot.recorded
-            else formatter.label("mode", ballot.mode)
-        )
+        method = formatter.label(*ballot.method_label)
         self._add_blocks(
             Heading("II. Nội dung bỏ phiếu"),
             Paragraph(

@@ -123,6 +123,13 @@ class Ballot:
     tie: Tie | None
     recorded: VoteRecord | None = None
 
+    @property
+    def method_label(self) -> tuple[str, str]:
+        """The kind and the code of the label that says how the vote was held."""
+        if self.recorded:
+            return "vote method", self.recorded.method
+        return "mode", self.mode
+
     def nominee_outcome(
         self, nominee: str
     ) -> Literal["passed", "tied", "again", "reached", "not-passed"] | None:
