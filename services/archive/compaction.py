@@ -4,6 +4,9 @@ Compaction of the archive: deletes superseded partial files after an hour, and p
 When events arrive one at a time, each file of entries is written 128 times as it grows, and every entry gets
 its own checkpoint file. Every path that was ever published remains readable through
 :func:`thidua.tlog.addresses.read_address`.
+
+A full tile is verified before its partial tiles are deleted. A pack holds the checkpoints or fingerprints of
+1,024 positions, with their cosignatures.
 """
 
 from __future__ import annotations

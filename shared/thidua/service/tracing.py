@@ -4,7 +4,7 @@ OpenTelemetry tracing of each event from the door to the read models.
 The trace context travels outside the event: first in a field of its inbox entry, then in a ring buffer of
 recent log positions. It is never signed, judged, hashed or archived. A span records the event's id, type,
 service and refusal code, but never its sender or content. Without a collector, no spans are created and no
-exporter is loaded.
+exporter is loaded. The append script writes the ring buffer in a last step, which may fail.
 """
 
 from __future__ import annotations
