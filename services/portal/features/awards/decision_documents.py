@@ -170,7 +170,7 @@ def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> st
     """Return who proposed a decision. The log has no proposal for an award that replaces another."""
     if all(award.replaces for award in awards):
         return data.details.line("nguoi-de-nghi", "Theo đề nghị của")
-    if not issuer and _needs_council(data, awards[0].award):
+    if not issuer and _involves_council(data, awards[0].award):
         return f"{data.cluster_name} và Hội đồng Thi đua - Khen thưởng"
     if not issuer:
         return data.cluster_name
@@ -181,8 +181,10 @@ def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> st
     return data.apply_cluster_terms("các đơn vị trong Cụm")
 
 
-def _needs_council(data: DocumentData, code: str) -> bool:
-    if data.regulation is None:
+def _involves_council(data: DocumentData, code: str) -> bool:
+    """Return whether the council has voted on a title, or must."""
+    votes = read_award_progress(data.read, data.cycle).facts.votes
+    if data.regulation is None or any(title == code for _, title in votes):
         return True
     return all(title.council for title in data.regulation.titles if title.code == code)
 
