@@ -51,6 +51,8 @@ GIVEN = {
     "rulebook-adopted requirements.minimum_total": 50,
     "rulebook-adopted requirements.minimum_months": 3,
     "rulebook-adopted by_hands": ["deputy"],
+    "ballot-opened for_year": YEAR + 1,
+    "ballot-opened closes": f"{YEAR}-12-31T10:00:00.000Z",
     "pledge-drafted targets.of": sorted(NAMES)[:6],
 }
 """The other values that cannot be derived from a field's type and its present value."""

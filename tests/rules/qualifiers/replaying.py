@@ -24,7 +24,8 @@ _TABS = ("quy-che", "giao-uoc", "bao-cao", "diem", "hoi-nghi", "khen-thuong")
 _PAGES = ("", *(f"/{tab}" for tab in (*_TABS, "xep-hang", "bo-phieu", "bo-phieu/co", "ho-so")))
 _READ_AFTER = ("recording-granted", "box-sealed", "result-notified")
 """The outlets are read after the last event of each of these types."""
-_HASHES = re.compile(r"[0-9a-f]{8,}|[\w+/-]{43}")
+_HASHES = re.compile(r"[0-9a-f]{8,}|[\w+/-]{43}|[0-9a-f]{4}(?:\s[0-9a-f]{4}){4}")
+"""Any change of the log changes these, as it does the code at the foot of every paper."""
 
 
 class Step(NamedTuple):
