@@ -32,7 +32,7 @@ async def test_a_pass_fail_target_is_typed_and_printed_in_words(tmp_path):
     assert "“Trường học an toàn”: Không đạt" in timeline.text
 
     assert await office.sign({"ket-qua/BB/ct-1": "1"}) == ["target-result-reported"]
-    assert "2/2 đơn vị đạt" in await page(office, f"/nam/{CYCLE}/giao-uoc")
+    assert "đơn vị đạt chỉ tiêu: 2/2" in await page(office, f"/nam/{CYCLE}/giao-uoc")
 
 
 async def test_verdicts_do_not_become_figures_when_a_target_changes_its_kind(tmp_path):
