@@ -73,7 +73,7 @@ def lacks_of(kind):
     if issubclass(kind, DerivedEventData) == (kind in REMEDIES):
         yield f"{kind.__module__}: a remedy in _about, unless the service generates the event"
     if f"`{kind.word()}`" not in (ROOT / "services" / service / "README.md").read_text("utf-8"):
-        yield f"services/{service}/README.md: run make golden, or add a generated event to Emits"
+        yield f"services/{service}/README.md: run make golden; if the service itself emits the type, list it under Emits"
     if f"`{kind.word()}`" not in (ROOT / "services/reporting/README.md").read_text("utf-8"):
         yield "services/reporting/README.md: run make golden"
     if kind.SINCE > FIRST_JUDGE_VERSION:
