@@ -16,7 +16,7 @@ from services.reporting.projections.officers.leadership import (
 )
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.rulebook.rules import find_rulebook, title_names
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.voting.ballot_queries import ballot_details, ballot_names
@@ -25,6 +25,7 @@ from services.reporting.projections.voting.conclusion import (
     describe_vote_threshold,
 )
 from services.reporting.projections.voting.outdated import find_annulment
+from services.reporting.projections.year.cycles import has_registered
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import scoring as s
@@ -130,6 +131,15 @@ def _with_closed_scoring(read: ReadSnapshot, entry: TimelineEntry) -> str:
     return entry.vi
 
 
+def _with_missing_registration(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence of a claim, and say if the answer must wait. A unit may claim before it registers."""
+    rulebook = find_rulebook(read, entry.subject)
+    is_needed = rulebook is None or rulebook.rules.requirements.registration
+    if is_needed and not has_registered(read, entry.subject, entry.unit or ""):
+        return _followed_by(entry.vi, "Chỉ trả lời được sau khi đơn vị này đăng ký thi đua")
+    return entry.vi
+
+
 def _with_reward_change(read: ReadSnapshot, entry: TimelineEntry) -> str:
     """Return the sentence of a revocation or a downgrade, followed by what becomes of the mailed reward."""
     sentence = entry.vi
@@ -202,6 +212,7 @@ _FULLER_KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, TimelineEntry
     b.OutcomeDecided: _with_outcome,
     b.RecognitionRefused: _with_new_election,
     c.CommendationRevoked: _with_reward_change,
+    s.BonusClaimed: _with_missing_registration,
     s.ScoresAgreed: _with_scored_points,
     u.CrossCheckRecordedV3: _with_scored_points,
     u.CycleEventWithdrawn: _with_closed_scoring,

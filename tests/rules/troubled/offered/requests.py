@@ -88,8 +88,10 @@ class Requests:
 
 
 def _forms_asked_for(body):
+    """Yield the forms that a mail asks for now. It may itself say what one of them waits for."""
+    waiting = {link for item, link in mail_items(body) if "Chỉ trả lời được sau khi" in item}
     for link in re.findall(r"^Đề nghị quý cơ quan .* tại:\n(.*)", body, re.MULTILINE):
-        if (form := _FORM.search(link)) and form[2] not in ANNOUNCED:
+        if (form := _FORM.search(link)) and form[2] not in ANNOUNCED and link not in waiting:
             yield form.groups()
 
 
