@@ -279,7 +279,7 @@ class Client:
         Yield the recorded events after a cursor, in order; only those of *types*, if any are given.
 
         If *wait* is true, wait for new events and through outages, until the client is closed. Otherwise stop
-        at the end of the feed.
+        at the end of the feed, which an event reaches a moment after its receipt.
         """
         wanted = FeedFilter([kind.word() for kind in types], clusters, units)
         with (

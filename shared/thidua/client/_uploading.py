@@ -84,7 +84,7 @@ def upload(
     status = store._put(statement, file.read, wait, lambda *_: stop_if_cancelled())
     if status["state"] == "recorded":
         return cited
-    if refusal := _refusal_in(status):
+    if refusal := _refusal_in(status, subject):
         raise NotTakenError(refusal.get("status", HTTPStatus.UNPROCESSABLE_ENTITY), refusal)
     raise _NotRecordedYetError(
         f"{file.label}: "
@@ -106,12 +106,15 @@ def _citation(file: File, criterion: str | None) -> EvidenceV3:
         raise FormFaultsError(faults_in(error)) from None
 
 
-def _refusal_in(status: dict[str, Any]) -> dict[str, Any] | None:
+def _refusal_in(status: dict[str, Any], subject: str) -> dict[str, Any] | None:
     """Return the reason why the store rejected a file, or the rules refused to record it."""
     if status["state"] == "refused":
         return dict(status["problem"])
     if status["state"] != "unrecorded":
         return None
+    # The status has no facts, and this one is known here.
+    if status["code"] == Code.CYCLE_UNKNOWN:
+        return problem(Code.CYCLE_UNKNOWN, {"given": subject})
     try:
         return problem(Code(status["code"]))
     except ValueError:  # The server is newer.

@@ -125,6 +125,7 @@ async def test_a_failed_upload_says_why(client, fake, file, options, error, word
     [
         ({"state": "scanning"}, thidua.RetryError, "not yet scanned"),
         ({"state": "unrecorded", "code": "CYCLE_CLOSED"}, thidua.RejectError, "CYCLE_CLOSED"),
+        ({"state": "unrecorded", "code": "CYCLE_UNKNOWN"}, thidua.RejectError, SUBJECT),
         (
             {"state": "refused", "problem": problem(thidua.Code.EVIDENCE_TOO_LARGE)},
             thidua.RejectError,

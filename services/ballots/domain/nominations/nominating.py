@@ -210,6 +210,7 @@ def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[
             yield Offer(b.NominationSubmitted(about=title, nominee=nominee), subject, input_fields)
     by_vote = context.cluster_organisation.leadership == "vote"
     presides = by_vote and conference_presided_by_unit(context) is not None
+    presides = presides and context.event.unit not in context.former_officers
     for frame in context.election_years:
         for office in OFFICES:
             seat = office_occupancy(office, frame, context.registry, context.day, context.version)

@@ -166,7 +166,11 @@ def submission_time(desk_request: DeskRequest, typed: FormInput) -> datetime | F
     if not desk_request.ledger.is_sandbox or not typed.get(SANDBOX_TIME):
         return desk_request.now
     try:
-        return parse_local_datetime(typed[SANDBOX_TIME][0])
+        entered = parse_local_datetime(typed[SANDBOX_TIME][0])
     except CellFaultError:
         messages = ("Cần giờ và ngày, ví dụ 08:00 21/11/2020.", "Such as 08:00 21/11/2020.")
         return FieldError(SANDBOX_TIME, *messages)
+    # The form shows the clock without its seconds, and the clock cannot go back.
+    if entered == desk_request.now.replace(second=0, microsecond=0):
+        return desk_request.now
+    return entered

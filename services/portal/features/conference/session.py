@@ -90,6 +90,7 @@ class Session:
         # A unit that has left since still presided on that day.
         self._known = known = state.conference
         self._chair, self._officers = state.chair, state.officers
+        self._former_officers = state.former_officers
         self.presiding = self._presiding_cell(year)
         self.by: str = self.presiding.value or OFFICER
         self.lock_reason = year.lock_reason(self.by)
@@ -158,9 +159,11 @@ class Session:
     def _reason_cell(self, year: YearEditor) -> Cell:
         """Return why the chair did not preside. The cell exists only if it is needed or the draft fills it."""
         key, old = "hoi-nghi/ly-do-chu-tri", self.opened
-        if self.by in {self._chair, OFFICER} and key not in year.draft:
-            return Cell()
         recorded = old and old.data.chair_absent
+        # A term can be ended with effect from a day on which the chair still presided.
+        opened_as_chair = old is not None and not recorded and self.by in self._former_officers
+        if (self.by in {self._chair, OFFICER} or opened_as_chair) and key not in year.draft:
+            return Cell()
         return year.cell(
             key,
             "line",

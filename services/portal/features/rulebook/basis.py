@@ -102,10 +102,17 @@ class Basis:
             u.CycleOpened | u.RulebookAdoptedV5 | b.OfficerCarriedOver | ClassesAdopted
         ]
         | None,
+        source: Cell | None = None,
     ) -> Cell:
-        """Return the cell of the legal basis that the item *old* cites."""
+        """Return the cell of the legal basis that the item *old* cites. It copies *source*, or else the year's basis."""
         label = f"{label}: {year.t('văn bản căn cứ', 'legal basis')}"
         recorded = old and old.data.basis
         return year.copied_cell(
-            f"{group}/can-cu", "line", label, recorded, lock, self.document, recorded_item=old
+            f"{group}/can-cu",
+            "line",
+            label,
+            recorded,
+            lock,
+            source or self.document,
+            recorded_item=old,
         )

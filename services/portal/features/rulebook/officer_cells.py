@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.desk.elections import is_election_ahead
+from services.portal.core.workspace.cells import Cell
 from services.portal.core.workspace.editor import AUTHORITY, SUGGESTION_PREFIX
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.set_up import RECORDER_KEY, seat_key
@@ -14,7 +15,6 @@ from thidua.contracts.recording import RecordingEnded, RecordingGranted
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.features.rulebook.basis import Basis
 
@@ -143,16 +143,27 @@ def _seats(year: YearEditor, basis: Basis, *, suggests_former: bool) -> Iterator
             suggested=suggested,
             is_required=office == "chair" and not is_ahead,
         )
+        named_on = basis.day
+        decision = basis.document
+        ends = [
+            item for item in year.recorded.all(b.OfficerTermEnded) if item.data.office == office
+        ]
+        if ends and old is None:
+            # The year's own date and basis would put a successor in office before the term ended.
+            ended = ends[-1].data
+            named_on = Cell(label=t("Ngày thôi", "End of the term"), value=ended.ended_on)
+            label_of_decision = t("Quyết định cho thôi", "Decision that ended the term")
+            decision = Cell(label=label_of_decision, value=ended.decision)
         day = year.copied_cell(
             f"{key}/ngay",
             "day",
             f"{label}: {t('ngày cử', 'named on')}",
             old and old.data.elected_on,
             lock,
-            basis.day,
+            named_on,
             recorded_item=old,
         )
-        yield _Seat(office, holder, day, basis.copy(year, key, label, lock, old))
+        yield _Seat(office, holder, day, basis.copy(year, key, label, lock, old, decision))
 
 
 def _recorder_cell(year: YearEditor, basis: Basis) -> Cell:

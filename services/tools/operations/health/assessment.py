@@ -361,8 +361,8 @@ def _process_problem(process: Process, snapshot: HealthSnapshot) -> Problem:
         return Problem("process", f"{name}: " + both("không trả lời", "does not answer"), name)
     if STRAY_ENTRY in process.words:
         summary = both(
-            "hàng chờ xét có mục lạc; hãy chạy lệnh sau rồi khởi động lại dịch vụ này",
-            "its inbox has a stray entry; run the command below, then restart this service",
+            "hàng chờ xét có mục lạc; hãy chạy lệnh sau, rồi khởi động lại theo hướng dẫn của lệnh",
+            "its inbox has a stray entry; run the command below, then restart what it names",
         )
         remove = snapshot.installation.command(Suggestion.REMOVE_STRAYS)
         return Problem("halted", f"{name}: " + summary, name, process.words, (remove,))

@@ -57,6 +57,7 @@ async def test_the_deputy_leads_and_the_recognition_stays_visible(authority):
     assert f"Đơn vị AA thôi làm Cụm trưởng từ ngày 10/06/{LAST_YEAR}." in board
     assert "Hiện điều hành cụm: Đơn vị BB, thay Đơn vị AA." in board
     assert "không được công nhận" not in board
+    assert "không có Cụm phó" not in board
     officers = await authority.api("officers")
     assert officers["chair"] is None
     history = [step["status"] for step in officers["history"] if step["unit"] == "AA"]
@@ -86,6 +87,8 @@ async def test_the_rules_tab_fills_the_seat_without_withdrawing_the_former_chair
 
     officers = await authority.api("officers")
     assert (officers["chair"]["unit"], officers["deputy"]["unit"]) == ("CC", "BB")
+    named = (officers["chair"]["on"], officers["chair"]["basis"])
+    assert named == (f"{LAST_YEAR}-06-10", "70/QĐ-B")
 
 
 async def test_the_authority_is_asked_for_a_chair_only_when_nobody_acts(authority):
@@ -123,3 +126,19 @@ async def test_the_conference_screen_sends_the_deputy_to_take_over(tmp_path):
         screen = await authority.client.get(f"/ban-lam-viec/{code}/hoi-nghi/{CYCLE}")
         assert "Đơn vị BB chủ trì và ký bước này" in text_of(screen.text)
         assert ("conference-taken-over" in screen.text) == (code == "BB")
+
+
+async def test_a_backdated_end_invents_no_reason_for_the_chairs_absence(tmp_path):
+    authority = await after_conference(tmp_path, chair=None)
+    send(authority, ended("chair", "AA").model_copy(update={"ended_on": date(LAST_YEAR, 11, 25)}))
+
+    assert "Lý do Cụm trưởng không chủ trì" not in await read(authority, f"/nam/{CYCLE}/hoi-nghi")
+
+
+async def test_a_former_chair_owes_no_step_of_the_conference_that_it_opened(tmp_path):
+    authority = await after_conference(tmp_path, chair=None, more={"hoi-nghi/be-mac": ""})
+    assert "Điều hành hội nghị" in await read(authority, "/ban-lam-viec/AA")
+
+    send(authority, ended("chair", "AA").model_copy(update={"ended_on": date(LAST_YEAR, 12, 10)}))
+
+    assert "Điều hành hội nghị" not in await read(authority, "/ban-lam-viec/AA")
