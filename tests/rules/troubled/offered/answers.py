@@ -154,6 +154,12 @@ def _council(year, fields):
     qualified = [unit for unit in results if results[unit] == "qualified"]
     units = sorted({*_some(year, fields["votes"]), *_some(year, qualified)})
     votes = {unit: year.rng.choice((3, 6, 11, 12, 13)) for unit in units}
+    # Chance alone rarely gives a unit a lesser title than the proposed one.
+    flags = sorted(unit for unit, title in year.history.proposals() if title == "co")
+    for unit in [unit for unit in flags if unit in qualified][:1]:
+        votes[unit] = 13
+        if fields["title"] == "co":
+            votes[unit] = year.rng.choice((3, 3, 13))
     return {"present": year.rng.randint(13, terms.COUNCIL), "votes": votes}
 
 
