@@ -57,6 +57,19 @@ def test_a_closing_and_a_new_round_are_said_first_and_the_screen_stays(page, hou
     assert len({request for request in house.requests if "dien-bien" in request}) == 1
 
 
+@pytest.mark.usefixtures("allow_errors")
+def test_a_closed_round_is_named_and_still_warns_of_a_silent_line(page, house):
+    register(page, house)
+    house.setup["state"] = "closed"
+    expect(page.locator("#name")).to_have_text("Cờ thi đua của Bộ, vòng 1")
+
+    page.context.route(lambda url: "dien-bien" in url, lambda _: None)
+
+    news = page.locator("#news")
+    expect(news).to_contain_text("Mất kết nối", timeout=20_000)
+    expect(news).to_contain_text("Hòm phiếu vòng 1 của nội dung này đã đóng")
+
+
 def test_a_shown_code_stays_until_she_continues_to_the_open_ballot(page, house):
     register(page, house)
     page.locator("#made-title").click()

@@ -127,6 +127,7 @@ def test_a_phone_agrees_with_the_projector_at_every_step_of_a_tie_and_its_re_vot
         expect(hall.phones["DD"].page.locator("#done")).to_be_visible()
         for phone in hall.trustees:
             phone.take_duty("confirming")
+            expect(phone.page.locator("h1")).to_contain_text("vòng 2")
         hall.confirm()
         compare(hall, 2, "registering")
         hold_round(hall, 2, {"AA": "DD", "BB": "DD", "CC": "CC", "DD": "DD"})

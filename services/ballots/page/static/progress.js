@@ -4,6 +4,8 @@ import { fetchInTime } from "./deadline.js";
 import { addressWith, at, inLanguage, made, moment, tell } from "./words.js";
 
 const EVERY_MS = 3000;
+/** The answer is small, and a voter must soon learn that her line has fallen silent. */
+const SILENT_SECONDS = 8;
 const LOST = [
   "Mất kết nối: cuộc bỏ phiếu có thể đã chuyển bước. Trang tự thử lại.",
   "No connection: the ballot may have moved on. This page tries again.",
@@ -39,8 +41,8 @@ function linkToConference() {
   return made("a", { href: at("to-conference").href }, at("to-conference").textContent);
 }
 
-/** Say that this ballot has closed or that another has begun, and return whether either is so. */
-function showMovingOn(setup, { state, others }) {
+/** Say that this ballot has closed or that another has begun, followed by any `warnings`. Return whether either is so. */
+function showMovingOn(setup, { state, others }, ...warnings) {
   const isClosed = state === "closed";
   // A secret ballot can be prepared long before its turn, so its registration is news only after this one.
   const begun = others.filter((other) => isClosed || (other.state === "open" && state !== "open"));
@@ -51,10 +53,13 @@ function showMovingOn(setup, { state, others }) {
   document.body.classList.toggle("past", isClosed);
   const sentences = [];
   const round = setup.election.bound.x_round ?? 1;
-  if (isClosed)
+  if (isClosed) {
     sentences.push(
       inLanguage(`Hòm phiếu vòng ${round} của nội dung này đã đóng.`, `Round ${round} of this ballot has closed.`),
     );
+    // Another round may follow, so from now on the heading names even the first.
+    tell(at("name"), `${setup.matter.vi}, vòng ${round}`, `${setup.matter.en}, round ${round}`);
+  }
   let action = linkToConference();
   if (next !== undefined) {
     const name = nameOf(next.matter, next.round);
@@ -68,7 +73,7 @@ function showMovingOn(setup, { state, others }) {
       );
   }
   if (sentences.length === 0) return false;
-  showNews(sentences.join(" "), action);
+  showNews([...sentences, ...warnings].join(" "), action);
   return true;
 }
 
@@ -81,7 +86,7 @@ async function readProgress() {
   const query = new URLSearchParams(location.search);
   const address = `/bo-phieu/dien-bien.json?${new URLSearchParams({ nam: query.get("nam"), phieu: query.get("phieu") })}`;
   try {
-    const response = await fetchInTime(address);
+    const response = await fetchInTime(address, {}, SILENT_SECONDS);
     if (response.ok) return { progress: await response.json() };
     if (response.status === 401) return { failure: SIGNED_OUT };
     return { failure: ERROR };
@@ -106,7 +111,9 @@ export async function followBallot(setup, onProgress) {
       const own = await onProgress(progress);
       showDeadline(progress.state === "open" && progress.closes && new Date(progress.closes));
       if (!showMovingOn(setup, progress)) showNews(...own);
-    } else if (last?.state !== "closed") {
+    } else if (last?.state === "closed") {
+      showMovingOn(setup, last, inLanguage(...failure));
+    } else {
       showNews(inLanguage(...failure));
     }
     await pause(EVERY_MS);

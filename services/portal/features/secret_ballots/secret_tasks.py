@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.ballots import queries as ballots
 from services.portal.core.desk.request_context import ROOT
-from services.portal.features.secret_ballots.trustee_page import trustee_path
+from services.portal.features.secret_ballots.trustee_page import ballot_title, trustee_path
 from services.reporting.projections.secret_ballots.secret_queries import cycles_with_secret_ballots
 from thidua.clock import local_day
 from thidua.deciding.duties import subjects_of
@@ -57,7 +57,8 @@ def secret_tasks(request: DeskRequest, cycle: str, state: ballots.YearEndState) 
                 path = voiding_path(request.code, cycle, draft)
             case _:
                 path = trustee_path(request.code, cycle, draft.ballot)
-        title = f"{formatter.t(*_LABELS[duty])}: {formatter.title_or_office_name(draft.about)}"
+        matter = ballot_title(formatter, state, draft.ballot, draft.about)
+        title = f"{formatter.t(*_LABELS[duty])}: {matter}"
         tasks.append(SecretTask(cycle, draft.ballot, duty, title, path))
     return tasks
 

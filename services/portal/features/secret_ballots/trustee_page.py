@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse
 
+from services.ballots import queries as ballots
 from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.rendering import parameters as given
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.renderer import Renderer
     from services.reporting.projections.secret_ballots.secret_queries import (
         SecretElection,
@@ -56,6 +58,15 @@ def trustee_pages(
     return routes
 
 
+def ballot_title(formatter: Formatter, state: ballots.YearEndState, ballot: str, about: str) -> str:
+    """Return what a secret ballot is about, with its round unless that is the first."""
+    title = formatter.title_or_office_name(about)
+    for secret in state.secret_ballots:
+        if secret.draft.ballot == ballot and secret.round > 1:
+            return f"{title}, {formatter.t('vòng', 'round')} {secret.round}"
+    return title
+
+
 class _TrusteePage(DeskPages):
     def show(self, code: given.Code, cycle: given.Cycle, ballot: given.Slug) -> Response:
         """Render the page of an office that the ballot's draft names as a trustee."""
@@ -78,6 +89,7 @@ class _TrusteePage(DeskPages):
             for unit in members:
                 names[label(unit, formatter.full_name(unit))] = names[unit]
             names[election.about] = formatter.title_or_office_name(election.about)
+            state = ballots.YearEndState(desk.ledger.ballots, cycle, desk.now)
             return self.render_page(
                 "trustee.html",
                 trustee_path(code, cycle, ballot),
@@ -86,6 +98,7 @@ class _TrusteePage(DeskPages):
                 code=code,
                 cycle=cycle,
                 draft=election,
+                ballot_title=ballot_title(formatter, state, ballot, election.about),
                 keys_uuid=keys.uuid,
                 seats=require_found(seats or None, code),
                 names=names,
