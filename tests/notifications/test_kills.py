@@ -35,7 +35,6 @@ EXPECTED_LINES = {
     **{
         code: [
             "đăng ký khóa",
-            "2020/participation-registered",
             "Bảng xếp hạng phiên bản 1",
             "Lào Cai được bầu làm Cụm trưởng năm 2021",
             "Hà Giang được bầu làm Cụm phó năm 2021",
