@@ -127,7 +127,7 @@ def open_with_a_late_arrival(chair, phones):
     chair.signs("Ký và khai mạc")
     for phone, unit in zip(phones, ("CC", "DD"), strict=True):
         phone.page.goto(chair.page.locator(".join a").get_attribute("href"))
-        phone.go(f"Đơn vị {unit}")
+        phone.page.wait_for_url(f"**/ban-lam-viec/{unit}/hoi-nghi/**")
         phone.sees("Đơn vị AA chủ trì và ký bước này")
     chair.signs("Ký thông qua điểm và xếp hạng")
     assert chair.spent() == (2, 2)
