@@ -32,6 +32,7 @@ EXPECTED = {
     Suggestion.CONFIRM_KEYS: (0, "RECORDED"),
     Suggestion.CONFIRM_BACKUP: (0, "RECORDED"),
     Suggestion.LIST_PARKED: (0, "none"),
+    Suggestion.REMOVE_STRAYS: (0, "No inbox has a stray entry"),
     Suggestion.SHOW_DELIVERIES: (0, "office"),
     Suggestion.TEST_ALERTS: (0, "heartbeat: đã gửi"),
     Suggestion.SHOW_FINDING: (1, "V11 did not fail"),
