@@ -137,7 +137,7 @@ def cluster_report(outlets, record):
     day = record.acts.get("cluster report", record.today)
     members = names_in(find(r"gồm \d+ đơn vị: (.*)", paper))
     yield Fact.MEMBERS, "members", members, record.names(record.members(day), day)
-    officers = names_in(find(r"^(Cụm (?:trưởng|phó) là .*)", paper))
+    officers = names_in(find(r"^(Cụm (?:trưởng|phó)(?: điều hành thay Cụm trưởng)? là .*)", paper))
     yield Fact.OFFICERS, "officers", officers, record.names(record.officers(day), day)
     yield _signer(record, paper, day)
     # A unit owes no report that was due before it joined.
@@ -151,8 +151,11 @@ def cluster_report(outlets, record):
     yield Fact.PLEDGE, "results", results, record.results
     [share] = column(paper, "Số đơn vị đạt", key="Chỉ tiêu").values()
     yield Fact.PLEDGE, "met", share.split()[0], record.share_on_target
-    signed, asked = map(int, find(r"(\d+/\d+) đơn vị ký", paper).split("/"))
-    unsigned = set(record.participants(day)) - record.signed.keys()
+    signed, asked = map(int, find(r"(\d+/\d+) đơn vị (?:đã )?ký", paper).split("/"))
+    parties = record.participants(day)
+    if "Tiếp tục thực hiện giao ước" in paper:
+        parties = record.members(day)
+    unsigned = set(parties) - record.signed.keys()
     yield Fact.PLEDGE, "units that have not signed", asked - signed, len(unsigned)
 
 

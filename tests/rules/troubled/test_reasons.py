@@ -91,10 +91,11 @@ async def test_a_recognition_has_the_number_and_date_of_its_one_decision(site):
     paper = await text(site, f"{YEARS}/2025/van-ban/cong-nhan/ca-nam?as_of={position}")
     assert "Số: 95/QĐ-UBND" in paper
     assert "ngày 22 tháng 01 năm 2025" in paper
-    # After the by-election, two decisions recognise the officers.
+    # After the by-election, the paper is the decision on the new deputy alone.
     paper = await text(site, f"{YEARS}/2025/van-ban/cong-nhan/ca-nam")
     assert "95/QĐ-UBND" not in paper
-    assert "410/QĐ-UBND" not in paper
+    assert "Số: 410/QĐ-UBND" in paper
+    assert "Công nhận Khối phó của" in paper
 
 
 @pytest.mark.parametrize(("unit", "title"), [("TTR", "chánh thanh tra"), ("BQL", "trưởng ban")])
