@@ -16,7 +16,7 @@ from services.reporting.projections.officers.leadership import (
 )
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.rulebook.rules import find_rulebook, title_names
+from services.reporting.projections.rulebook.rules import is_registration_required, title_names
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.voting.ballot_queries import ballot_details, ballot_names
@@ -133,8 +133,7 @@ def _with_closed_scoring(read: ReadSnapshot, entry: TimelineEntry) -> str:
 
 def _with_missing_registration(read: ReadSnapshot, entry: TimelineEntry) -> str:
     """Return the sentence of a claim, and say if the answer must wait. A unit may claim before it registers."""
-    rulebook = find_rulebook(read, entry.subject)
-    is_needed = rulebook is None or rulebook.rules.requirements.registration
+    is_needed = is_registration_required(read, entry.subject)
     if is_needed and not has_registered(read, entry.subject, entry.unit or ""):
         return _followed_by(entry.vi, "Chỉ trả lời được sau khi đơn vị này đăng ký thi đua")
     return entry.vi

@@ -29,7 +29,7 @@ from services.reporting.projections.recording.records import (
     read_paper_records,
 )
 from services.reporting.projections.reports.report_queries import list_reports
-from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.projections.rulebook.rules import cycle_regulation, is_registration_required
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import (
     list_cross_check_teams,
@@ -170,8 +170,7 @@ class CycleView:
     @property
     def titles_need_registration(self) -> bool:
         """Whether only registered units are eligible for titles, as they are until a rulebook says otherwise."""
-        rulebook = find_rulebook(self.request.read, self.cycle)
-        return rulebook is None or rulebook.rules.requirements.registration
+        return is_registration_required(self.request.read, self.cycle)
 
     @cached_property
     def needs_registration(self) -> bool:

@@ -291,6 +291,12 @@ def find_rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) ->
     return parse_rulebook(versions[-1]) if versions else None
 
 
+def is_registration_required(read: ReadSnapshot, cycle: str) -> bool:
+    """Return whether a cycle's rules require units to register, as they do until a rulebook says otherwise."""
+    rulebook = find_rulebook(read, cycle)
+    return rulebook is None or rulebook.rules.requirements.registration
+
+
 def parse_rulebook(row: Row) -> Rulebook:
     """Return the rulebook that a row stores."""
     rules = _parse_rules(row["body"])

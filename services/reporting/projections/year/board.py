@@ -28,7 +28,12 @@ from services.reporting.projections.reports.period_reports import period_reports
 from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.reports.reports import reports
 from services.reporting.projections.rulebook.cluster_rules import extensions
-from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from services.reporting.projections.rulebook.rules import (
+    cycle_regulation,
+    find_rulebook,
+    is_registration_required,
+    rulebooks,
+)
 from services.reporting.projections.scoring.scores import teams
 from services.reporting.projections.year.audiences import list_participants
 from services.reporting.projections.year.cycles import cycles as cycle_rows
@@ -163,7 +168,7 @@ def _load_cycle_records(read: ReadSnapshot, cycle: str, today: date) -> CycleRec
         targets={one["target"]: one["of"] for one in targets_in_force(read, cycle, today)},
         results=reported_values(read, cycle).keys(),
         joined=joined,
-        needs_registration=book is None or book.rules.requirements.registration,
+        needs_registration=bool(joined) and is_registration_required(read, cycle),
     )
 
 
