@@ -20,6 +20,7 @@ from tests.reporting.archives import archive_in
 from tests.support.paths import SEED
 from thidua.contracts.envelope import read_envelope
 from thidua.contracts.recording import RecordingGranted
+from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
@@ -125,14 +126,16 @@ def play_province(scenario: Scenario, home: Path) -> tuple[Founding, list[tuple[
     return founding, list(enumerate(door.raw, 1))
 
 
-def build_province(folder: Path, clusters: int, last_day: str = _LAST_DAY) -> tuple[Engine, Path]:
+def build_province(folder: Path, clusters: int, judge_version: int = NEWEST) -> tuple[Engine, Path]:
     """Return the read models and the archive of a province, reusing what an earlier call left in *folder*."""
     sealed = folder / "sealed"
     if not sealed.exists():
         draft = folder / "unfinished"
         shutil.rmtree(draft, ignore_errors=True)
         draft.mkdir(parents=True)
-        _, entries = play_province(province_scenario(clusters, last_day), draft)
+        scenario = province_scenario(clusters)
+        setup = scenario.setup.model_copy(update={"judge_version": judge_version})
+        _, entries = play_province(replace(scenario, setup=setup), draft)
         archive = archive_in(draft / "sealed")
         for start in range(0, len(entries), _BATCH):
             archive.seal(entries[start : start + _BATCH])

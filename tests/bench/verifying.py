@@ -11,6 +11,7 @@ from tests.bench.auditing import PROCESSES, sealed, timed
 from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline
 from tests.bench.province import build_province
 from tests.bench.starting import THIDUA
+from tests.released.opened import FROZEN
 from thidua.log import read_entry
 from thidua.signing import parse_jws
 from thidua.tlog.prints import PublishedPrints
@@ -39,7 +40,10 @@ def _comparable(output):
 
 
 def measure_verify(report, folder, kept, clusters, runs):
-    engine, source = build_province(kept / str(clusters), clusters)
+    # The last release cannot replay the decisions of a later judge version.
+    judge_version = FROZEN[LAST_RELEASE]["judge"]
+    province = kept / f"{clusters}-judge-{judge_version}"
+    engine, source = build_province(province, clusters, judge_version)
     engine.dispose()
     entries = [raw for _, raw in SealedLog(source).tile_folder().entries()]
     opening = json.loads(parse_jws(read_entry(1, entries[0]).jws).payload)
