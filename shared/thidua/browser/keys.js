@@ -231,6 +231,12 @@ export const openAmong = async (known) => (await allOpenAmong(known))[0] ?? null
 export const listedKeys = (keys, known) =>
   keys.flatMap(({ spki, key }) => known.filter((entry) => entry.spki === spki).map((entry) => ({ ...entry, key })));
 
+/** Return whether a key is still unlocked in this browser, for any log. Asking does not extend its idle time. */
+export async function isUnlocked(signer) {
+  const keys = (await everything("open")).flatMap(unexpiredKeys);
+  return keys.some(({ spki }) => spki === signer.spki);
+}
+
 /** Lock all unlocked keys; their encrypted copies stay stored. */
 export async function closeKey(root) {
   await remove("open", root);

@@ -1,6 +1,7 @@
 /** The read-only session of a members-only installation: a short-lived token signed by the user's key, kept in a cookie. */
 
 import { fetchInTime } from "./deadline.js";
+import { isUnlocked } from "./keys.js";
 import { signDocument } from "./signing.js";
 
 const ACCESS_COOKIE = "thidua_access";
@@ -30,18 +31,29 @@ async function serverTime() {
   return Date.parse(response?.headers.get("date")) || Date.now();
 }
 
-/** Sign in to the log `origin` with an unlocked key. */
-export async function openSession(origin, signer) {
+async function signToken(origin, signer) {
   const exp = Math.floor(((await serverTime()) + LIFETIME_MS) / 1000);
   const { token } = await signDocument(signer, "thidua-session+jws", { aud: origin, exp });
+  return token;
+}
+
+function keepToken(token, signer) {
   setCookie(ACCESS_COOKIE, token);
   localStorage.setItem(LATEST, JSON.stringify({ kid: signer.kid, at: Date.now() }));
+}
+
+/** Sign in to the log `origin` with an unlocked key. */
+export async function openSession(origin, signer) {
+  keepToken(await signToken(origin, signer), signer);
 }
 
 /** Sign in, unless this key did so a few minutes ago. */
 export async function renewSession(origin, signer) {
   const session = latest();
-  if (session?.kid !== signer.kid || Math.abs(Date.now() - session.at) > RENEW_AFTER_MS) await openSession(origin, signer);
+  if (session?.kid === signer.kid && Math.abs(Date.now() - session.at) <= RENEW_AFTER_MS) return;
+  const token = await signToken(origin, signer);
+  // Signing needs the server's time, and the user may have signed out while that was on its way.
+  if (hasSession() || (await isUnlocked(signer))) keepToken(token, signer);
 }
 
 /** Sign in with an auditor's read token. */

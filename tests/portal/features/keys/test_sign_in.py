@@ -4,11 +4,16 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from thidua.testing.waiting import wait_until
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 
 PASSPHRASE = "bốn từ dễ nhớ"
 RANKING = f"/nam/{AUTHORITY}/BGPB/2020/xep-hang"
+BEGIN_RENEWAL = """async () => {
+  const { signInAgain } = await import("/ban-lam-viec/tep/signed_in.js");
+  window.renewal = signInAgain();
+}"""
 
 
 class MembersOnlyDesk(OpenDesk):
@@ -53,3 +58,26 @@ def test_a_key_or_a_read_token_signs_in_and_returns_to_the_page_asked_for(tmp_pa
         official.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
         expect(official.get_by_role("button", name="Đăng xuất")).to_be_visible()
         expect(official.get_by_role("link", name="Đăng xuất")).to_have_count(0)
+
+
+def test_signing_out_during_a_slow_renewal_leaves_no_session(tmp_path, page):
+    with MembersOnlyDesk(tmp_path, lambda line: "cycle-opened" in line.type) as desk:
+        page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
+        page.locator("#file-key").set_input_files(desk.keys / f"{AUTHORITY}.pem")
+        page.locator("#file-words").fill(PASSPHRASE)
+        page.locator("#file [type=submit]").click()
+        sign_out = page.get_by_role("button", name="Đăng xuất")
+        expect(sign_out).to_be_visible()
+
+        # A renewal first asks the server for its time, at this address.
+        delayed = []
+        page.route("**/session.js", lambda route: delayed.append(route))  # noqa: PLW0108 - Playwright cannot wrap a built-in method
+        page.evaluate(BEGIN_RENEWAL)
+        wait_until(lambda: page.evaluate("true") and delayed, "the renewal's request")
+        sign_out.click()
+        expect(page.get_by_role("link", name="Chưa đăng nhập")).to_be_visible()
+        delayed[0].continue_()
+        page.evaluate("window.renewal")
+        page.unroute_all(behavior="ignoreErrors")
+
+        assert page.reload().status == 401

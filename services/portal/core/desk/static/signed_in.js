@@ -49,7 +49,11 @@ export async function signInAgain() {
 
 /** Lock the keys and end the session. */
 export async function signOut() {
-  endSession();
-  await closeKey(root);
+  try {
+    await closeKey(root);
+  } finally {
+    // This comes second, because an unlocked key would renew an ended session.
+    endSession();
+  }
   await nameHeldKeys();
 }
