@@ -42,14 +42,15 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
-    "recoveries": partial(prove_recoveries, release="e3d00996"),
+    "recoveries": partial(prove_recoveries, release="f96114f7"),
     "named-faults": prove_named_faults,
     "first-hour": prove_first_hour,
     "profiles": prove_profiles,
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,
     "not-root": prove_not_root,
-    "upgrade": partial(prove_upgrade, release="e3d00996"),
+    "upgrade": partial(prove_upgrade, release="f96114f7"),
+    "upgrade-from-0.11": partial(prove_upgrade, release="e3d00996"),
     "upgrade-from-0.10": partial(prove_upgrade, release="2a5b6284"),
     "upgrade-from-0.9": partial(prove_upgrade, release="4137f1e7", is_practice=True),
     "upgrade-from-0.8": partial(prove_upgrade, release="9011f49c"),
