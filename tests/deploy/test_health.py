@@ -108,7 +108,7 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
         (replace(WELL, figures=figures(clock_offset_seconds=-3)), "a clock is wrong"),
         (
             replace(WELL, figures=figures(last_arrival_timestamp_seconds=WELL.now + 60)),
-            "a clock is wrong",
+            "new events get that as their arrival time",
         ),
         (
             replace(WELL, ways=(EntryPointStatus("site", leads=False),)),

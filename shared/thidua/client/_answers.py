@@ -141,8 +141,8 @@ def wrong_clock(response: httpx.Response) -> str | None:
     hours, minutes = divmod(round(abs(ahead) / 60), 60)
     vi, en = ("nhanh", "ahead of") if ahead > 0 else ("chậm", "behind")
     return both(
-        f"Đồng hồ máy này {vi} hơn máy chủ {hours} giờ {minutes} phút. Hãy chỉnh lại giờ và múi giờ.",
-        f"This machine's clock is {hours} h {minutes} min {en} the server's. Correct its time and time zone.",
+        f"Đồng hồ máy này {vi} hơn máy chủ {hours} giờ {minutes} phút. Hãy kiểm tra giờ và múi giờ của máy này; nếu đã đúng, hãy báo người vận hành máy chủ.",
+        f"This machine's clock is {hours} h {minutes} min {en} the server's. Check its time and time zone; if they are right, tell the server's operator.",
     )
 
 

@@ -201,6 +201,9 @@ def test_a_system_is_recoverable_after_its_clock_is_corrected(tmp_path):
         assert arrives_ahead(served)
         succeeded(served.admin("log", "correct-clock", "Pin của máy chủ hỏng", "--yes"))
         assert not arrives_ahead(served)
+        refused = served.admin("log", "correct-clock", "Sai chưa đến một tuần", "--yes")
+        assert (refused.returncode, "at least a week" in refused.stderr) == (1, True)
+        assert "sign it again" not in refused.stderr
         with recovered(served) as restored:
             assert not arrives_ahead(restored)
 

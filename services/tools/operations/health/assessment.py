@@ -25,6 +25,7 @@ from services.tools.operations.health.problems import Kind, Problem
 from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import Language, both, concat, fill, in_language, join
+from thidua.clock import LOCAL, from_ms
 from thidua.log._stray_entries import STRAY_ENTRY
 from thidua.service._optional_settings import FEATURES
 
@@ -614,8 +615,17 @@ def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> Iterator[
                 f"the clock jumped by {jump:.0f} s, arrivals are held",
             ),
         )
-    elif offset > CLOCK_SECONDS or last > snapshot.now + CLOCK_SECONDS:
+    elif offset > CLOCK_SECONDS:
         yield Problem("clock", both("đồng hồ sai", "a clock is wrong"))
+    elif last > snapshot.now + CLOCK_SECONDS:
+        until = f"{from_ms(round(last * 1000)).astimezone(LOCAL):%H:%M %d/%m/%Y}"
+        yield Problem(
+            "arrival-time",
+            both(
+                f"đồng hồ từng chạy nhanh hoặc đang chạy chậm, nên từ nay đến {until} sự kiện mới đều được ghi là nhận lúc đó",
+                f"the clock was ahead or is now behind, so until {until} new events get that as their arrival time",
+            ),
+        )
 
 
 def _delivery_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:

@@ -9,6 +9,7 @@ from services.tools.operations.suggestions import with_commands
 from thidua._language import both, concat
 
 Kind = Literal[
+    "arrival-time",
     "backup",
     "certificate",
     "clock",
@@ -43,6 +44,10 @@ _FREE_SPACE: Final = both(
     "Free up or extend the disk; do not delete the log's data.",
 )
 REMEDIES: Final[dict[Kind, str]] = {
+    "arrival-time": both(
+        "Nếu giờ của máy hiện đã đúng, hãy báo cơ quan chủ trì rằng các hạn trước thời điểm đó bị coi là đã qua; nếu sai từ một tuần trở lên, chạy log correct-clock. Xem docs/vi/van-hanh.md, mục Đồng hồ sai.",
+        "If the machine's time is right now, tell the authority that deadlines before then count as passed; for an error of a week or more, run log correct-clock. See docs/operations.md, A wrong clock.",
+    ),
     "backup": (
         both(
             "Đọc nhật ký của caretaker, kiểm tra chỗ trống, và xem nơi lưu bản sao đã được gắn, còn kết nối được không.",

@@ -18,6 +18,7 @@ from thidua.client.identity import DEFAULT_URL
 from thidua.clock import WallClock, format_instant
 from thidua.contracts.units import ClockCorrected
 from thidua.errors import RejectError
+from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from thidua.client.door_client import Reply
@@ -26,11 +27,23 @@ if TYPE_CHECKING:
 class ClockNotCorrectedError(RejectError):
     """The clock correction was refused."""
 
+    remedy = both(
+        "Sổ vẫn giữ các thời điểm nhận như cũ. Xem docs/vi/van-hanh.md, mục Đồng hồ sai.",
+        "The log's arrival times are unchanged. See docs/operations.md, A wrong clock.",
+    )
+
     def __init__(self, reply: Reply) -> None:
         document = reply.document
-        super().__init__(
-            f"{document.get('detail_vi') or reply.outcome} / {document.get('detail_en') or reply.outcome}"
+        message = both(
+            document.get("detail_vi") or reply.outcome, document.get("detail_en") or reply.outcome
         )
+        # The judge's own words are about a date in the event, which the operator has not given.
+        if document.get("code") == Code.DATE_INVALID:
+            message = both(
+                "Không sửa được: ngày ghi sai đầu tiên phải muộn hơn cả sự kiện liền trước lẫn hôm nay ít nhất một tuần. Nếu sai ít hơn, cứ để hệ thống chạy: sự kiện mới mang thời điểm nhận sai cuối cùng cho đến khi giờ thật vượt qua thời điểm đó.",
+                "This cannot be corrected: the first wrong date must be at least a week after both the event before it and today. After a smaller error, leave the system running: new events get the last wrong arrival time until the real time passes it.",
+            )
+        super().__init__(message)
 
 
 @command_help(
