@@ -47,7 +47,7 @@ def wait_until_recorded(data: Path, count: int) -> None:
     def is_complete() -> bool:
         new = list(archive.tile_folder().entries(len(entries)))
         entries.extend(new)
-        recorded.update(sha256 for _, sha256 in evidence_recorded_as_stored(new))
+        recorded.update(file.sha256 for file in evidence_recorded_as_stored(new))
         return len(recorded) >= count
 
     wait_until(is_complete, lambda: f"{count} files in the log, which has {len(recorded)}")

@@ -18,6 +18,7 @@ from services.portal.metrics import WebMetrics
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_status import BackupStatus
 from services.tools.operations.health.assessment import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
 from services.tools.runtime.factories import APART, OPTIONAL, PROCESSES
@@ -47,7 +48,7 @@ def registries() -> list[Figures]:
     reporting.watch_disk({"archive": Path()})
     caretaker = Figures()
     scheduler = BackupScheduler(BackupScheduleSettings(), {}, real_now)
-    caretaker.registry.register(BackupMetrics(scheduler))
+    caretaker.registry.register(BackupMetrics(BackupStatus(scheduler)))
     return [door, DecidingMetrics(), reporting, WebMetrics(), NotificationMetrics(), caretaker]
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import fcntl
 import hashlib
 import os
@@ -178,17 +179,19 @@ class AtomicFolderWriter:
         if self._linkable_folder is None:
             return False
         previous = self._linkable_folder / relative
+        path = self.folder / relative
         try:
             size = previous.stat().st_size
-            expected = ManifestFile(path=relative, bytes=size, sha256=sha256)
-            is_trusted = self._disk_use.trusted.get(relative) == expected
-            # Otherwise its content is read, not taken from its manifest, so that damage is not passed on.
-            if not is_trusted and size_and_sha256(previous) != (size, sha256):
-                return False
-            path = self._prepare_path(relative)
-            path.hardlink_to(previous)
+            self._prepare_path(relative).hardlink_to(previous)
         except OSError:
-            # The file is missing or unreadable, or has as many links as the file system allows.
+            # The file is missing, or has as many links as the file system allows.
+            return False
+        expected = ManifestFile(path=relative, bytes=size, sha256=sha256)
+        is_trusted = self._disk_use.trusted.get(relative) == expected
+        # Otherwise its content is read, not taken from its manifest, so that damage is not passed on. It is read by
+        # its new name, because an SMB client cannot open a file that it has just read by another.
+        if not is_trusted and not _has_content(path, expected):
+            path.unlink()
             return False
         if is_trusted:
             self._unread.add(relative)
@@ -259,7 +262,7 @@ class AtomicFolderWriter:
         return path
 
     def _record_file(self, path: Path, relative: str, size: int, sha256: str) -> None:
-        path.chmod(FILE)
+        set_mode(path, FILE)
         self.files.append(ManifestFile(path=relative, bytes=size, sha256=sha256))
 
 
@@ -273,6 +276,22 @@ def has_hard_links(folder: Path) -> bool:
         except OSError:
             return False
     return True
+
+
+def set_mode(path: Path, mode: int) -> None:
+    """Set a file's permissions, except on a file system that takes them from its mount options, as SMB and FAT do."""
+    try:
+        path.chmod(mode)
+    except OSError as error:
+        if error.errno not in {errno.EPERM, errno.EACCES, errno.ENOTSUP, errno.ENOSYS}:
+            raise
+
+
+def _has_content(path: Path, expected: ManifestFile) -> bool:
+    try:
+        return size_and_sha256(path) == (expected.bytes, expected.sha256)
+    except OSError:
+        return False
 
 
 def _file_size(path: Path) -> int:

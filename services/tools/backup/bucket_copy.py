@@ -4,17 +4,22 @@ Copies of scheduled backups in an S3-compatible bucket.
 A backup is the object ``backups/manifests/NAME`` and an object ``backups/files/SERIES/SHA256`` for each of its
 files, so the backups of a series share their unchanged files. The manifest is uploaded last and deleted
 first: every backup that is listed is complete. Each series has a single writer. An extra backup also has its
-marker as the object ``backups/extra/NAME``, which is created before its manifest and deleted after it.
+summary as the object ``backups/extra/NAME``, which is created before its manifest and deleted after it.
 """
 
 from __future__ import annotations
 
 import hashlib
+from contextlib import suppress
+from itertools import islice
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Final
 
+from pydantic import TypeAdapter, ValidationError
+
 from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.evidence_copy import CONTENTS
+from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import (
     MANIFEST,
     InvalidBackupError,
@@ -22,12 +27,14 @@ from services.tools.backup.manifest import (
     parse_manifest,
     read_manifest,
 )
-from services.tools.backup.marker import extra_marker_path
-from services.tools.backup.retention import parse_backup_names
+from services.tools.backup.marker import extra_marker_path, is_replayed
+from services.tools.backup.retention import oldest_first, parse_backup_names
+from services.tools.backup.rotation import KEPT_EXTRAS, ExtraSummary
 from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
-from thidua.service._bucket import Bucket
+from thidua.service._bucket import Bucket, BucketRefusedError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -42,6 +49,7 @@ RECHECK_DAYS: Final = 7
 """The daily uploads also read back a part of the objects that are already stored, so that all are read in this many days."""
 _MANIFESTS: Final = "manifests/"
 _EXTRA: Final = "extra/"
+_SUMMARY: Final = TypeAdapter(ExtraSummary)
 
 
 class BackupNotInBucketError(RejectError):
@@ -84,7 +92,7 @@ class BackupBucket:
         self._bucket.close()
 
     def names(self) -> list[BackupName]:
-        """Return the names of the backups of all series, oldest first."""
+        """Return the names of the backups of all series, by date."""
         return parse_backup_names(
             name.removeprefix(_MANIFESTS) for name in self._bucket.names(_MANIFESTS)
         )
@@ -100,6 +108,14 @@ class BackupBucket:
             raise BackupNotInBucketError(name, self._bucket.address)
         return parse_manifest(content)
 
+    def summarise_extra(self, name: BackupName) -> ExtraSummary:
+        """Return an extra backup's summary, which is far smaller than its manifest."""
+        try:
+            return _SUMMARY.validate_json(self._bucket.read(f"{_EXTRA}{name}") or b"")
+        except ValidationError:
+            # Release 0.12.0 stored none, and replayed every backup.
+            return ExtraSummary(LogEnd.of_backup(self.read_manifest(name)), is_replayed=True)
+
     def upload(self, folder: Path, name: BackupName) -> None:
         """
         Copy the backup in *folder* to the bucket and read it back. A missing or damaged object is uploaded again.
@@ -108,8 +124,10 @@ class BackupBucket:
         """
         manifest = read_manifest(folder)
         is_extra = extra_marker_path(folder).exists()
+        stored = self._stored_objects(name.series)
+        uploaded = [other for other in self.names() if other.series == name.series]
         # An object that no manifest lists was left by an interrupted upload, and may never have been read back.
-        checked = self._listed_objects(name.series) & self._stored_objects(name.series)
+        checked = stored & _list_local_objects(folder.parent, oldest_first(uploaded, name.made))
         unread = set()
         if is_extra:
             unread = {
@@ -120,22 +138,39 @@ class BackupBucket:
         for sha256, file in {file.sha256: file for file in manifest.files}.items():
             target = _object_name(name.series, file)
             is_rechecked = not is_extra and int(sha256, 16) % RECHECK_DAYS == weekday
-            if target not in checked or (is_rechecked and self._sha256(target) != sha256):
-                self._store(target, folder / file.path, sha256)
-        if is_extra:
-            self._bucket.write_file(f"{_EXTRA}{name}", extra_marker_path(folder))
+            if target not in checked or is_rechecked:
+                self._store(target, folder / file.path, sha256, may_exist=target in stored)
+        if is_extra and name not in self.extra_names():
+            summary = ExtraSummary(LogEnd.of_backup(manifest), is_replayed(folder))
+            self._bucket.write(f"{_EXTRA}{name}", _SUMMARY.dump_json(summary))
         sha256 = hashlib.sha256((folder / MANIFEST).read_bytes()).hexdigest()
-        self._store(f"{_MANIFESTS}{name}", folder / MANIFEST, sha256)
+        self._store(f"{_MANIFESTS}{name}", folder / MANIFEST, sha256, may_exist=name in uploaded)
 
-    def delete(self, series: str, names: Iterable[BackupName]) -> None:
-        """Delete some backups of a *series*, and that series' objects that no backup needs."""
-        for name in names:
-            self._bucket.delete(f"{_MANIFESTS}{name}")
-        for name in set(self.extra_names()) - set(self.names()):
-            if name.series == series:
-                self._bucket.delete(f"{_EXTRA}{name}")
-        for unlisted in self._stored_objects(series) - self._listed_objects(series):
-            self._bucket.delete(unlisted)
+    def delete_extra(self, name: BackupName) -> None:
+        """Delete an extra backup. Its files remain until the next call of :meth:`delete`, which must read every manifest."""
+        self._bucket.delete(f"{_MANIFESTS}{name}")
+        self._bucket.delete(f"{_EXTRA}{name}")
+
+    def delete(self, series: str, names: Iterable[BackupName], local: Path | None = None) -> None:
+        """
+        Delete some backups of a *series*, and that series' objects that no backup needs.
+
+        Manifests are read from the *local* folder if it has them. If the bucket refuses to delete an object, the
+        others are still deleted, and ``BucketRefusedError`` is raised at the end.
+        """
+        refusals = self._delete_objects(f"{_MANIFESTS}{name}" for name in names)
+        remaining = [name for name in self.names() if name.series == series]
+        orphans = {name for name in self.extra_names() if name.series == series} - set(remaining)
+        refusals += self._delete_objects(f"{_EXTRA}{name}" for name in orphans)
+        # Any file may belong to a backup whose manifest cannot be read, so all are kept until that one expires.
+        with suppress(InvalidBackupError):
+            needed: set[str] = set()
+            for name in remaining:
+                manifest = _read_local_manifest(local, name) or self.read_manifest(name)
+                needed.update(_object_name(series, file) for file in manifest.files)
+            refusals += self._delete_objects(self._stored_objects(series) - needed)
+        if refusals:
+            raise refusals[0]
 
     def delete_series(self, series: str) -> None:
         """Delete all backups of a series."""
@@ -161,7 +196,10 @@ class BackupBucket:
                     raise InvalidBackupError(file.path, f"sha256 {file.sha256}", sha256)
             return manifest, draft.finish(manifest)
 
-    def _store(self, name: str, source: Path, sha256: str) -> None:
+    def _store(self, name: str, source: Path, sha256: str, *, may_exist: bool) -> None:
+        # A bucket that locks its objects would refuse to replace an intact one.
+        if may_exist and self._sha256(name) == sha256:
+            return
         for _ in range(2):
             self._bucket.write_file(name, source)
             if self._sha256(name) == sha256:
@@ -181,17 +219,32 @@ class BackupBucket:
     def _stored_objects(self, series: str) -> set[str]:
         return set(self._bucket.names(f"files/{series}/"))
 
-    def _listed_objects(self, series: str) -> set[str]:
-        listed: set[str] = set()
-        for name in self.names():
-            if name.series != series:
-                continue
+    def _delete_objects(self, names: Iterable[str]) -> list[BucketRefusedError]:
+        refusals = []
+        for name in names:
             try:
-                listed.update(_object_name(series, file) for file in self.read_manifest(name).files)
-            except InvalidBackupError:
-                # That backup cannot be fetched any more, and must not block the later ones.
-                continue
-        return listed
+                self._bucket.delete(name)
+            except BucketRefusedError as error:
+                refusals.append(error)
+        return refusals
+
+
+def _list_local_objects(local: Path, names: list[BackupName]) -> set[str]:
+    """Return the objects of the last few of the backups *names* that the *local* folder has too."""
+    manifests = ((name, _read_local_manifest(local, name)) for name in reversed(names))
+    found = ((name, manifest) for name, manifest in manifests if manifest is not None)
+    return {
+        _object_name(name.series, file)
+        for name, manifest in islice(found, KEPT_EXTRAS)
+        for file in manifest.files
+    }
+
+
+def _read_local_manifest(local: Path | None, name: BackupName) -> Manifest | None:
+    if local is not None:
+        with suppress(ArchiveFaultError, ArchiveUnreadableError):
+            return read_manifest(local / str(name))
+    return None
 
 
 def _object_name(series: str, file: ManifestFile) -> str:

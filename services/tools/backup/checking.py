@@ -17,6 +17,7 @@ from services.tools.backup.evidence_copy import (
     CONTENTS,
     EVIDENCE,
     NOT_FOUND,
+    StoredEvidence,
     evidence_recorded_as_stored,
     noted_files,
 )
@@ -39,7 +40,7 @@ from thidua.log import EntryError
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:
-    from collections.abc import Container
+    from collections.abc import Container, Iterable
     from pathlib import Path
 
     from thidua.tlog.policy import Policy
@@ -52,7 +53,8 @@ class VerifiedBackup:
 
     The field ``equal`` lists the read models that were rebuilt and matched the content hashes in the backup.
     The field ``unlike`` lists the read models that could not be compared, because their schema has changed
-    since the backup. The field ``missing_evidence`` lists the hashes of the evidence files that it lacks.
+    since the backup. The field ``missing_evidence`` lists the hashes of the evidence files that it lacks, and
+    ``stored_evidence`` the files that its log records.
     """
 
     manifest: Manifest
@@ -61,6 +63,7 @@ class VerifiedBackup:
     equal: tuple[str, ...]
     unlike: tuple[str, ...]
     missing_evidence: tuple[str, ...] = ()
+    stored_evidence: tuple[StoredEvidence, ...] = ()
 
 
 def verify_backup(
@@ -107,8 +110,9 @@ def verify_backup(
         )
     equal, unlike = _compare_read_models(manifest.figures if figures else None, restoration)
     missing = noted_files(manifest.absent, NOT_FOUND) if allow_noted_gaps else ()
-    _check_evidence(folder, manifest, restoration, missing)
-    return VerifiedBackup(manifest, restoration, beyond, equal, unlike, missing)
+    stored = tuple(evidence_recorded_as_stored(restoration.entries(0)))
+    check_evidence(folder, manifest, stored, missing)
+    return VerifiedBackup(manifest, restoration, beyond, equal, unlike, missing, stored)
 
 
 def read_log_page(restoration: LogToRestore, after: int, most: int) -> list[tuple[int, bytes]]:
@@ -156,14 +160,14 @@ def _compare_read_models(
     return tuple(equal), tuple(unlike)
 
 
-def _check_evidence(
-    folder: Path, manifest: Manifest, restoration: LogToRestore, excused: tuple[str, ...]
+def check_evidence(
+    folder: Path, manifest: Manifest, stored: Iterable[StoredEvidence], excused: tuple[str, ...]
 ) -> None:
     """
     Check a backup's evidence files.
 
-    Each file must be named after its hash, and every file that the log lists as stored must be present,
-    unless a later entry records its deletion or its hash is in *excused*.
+    Each file must be named after its hash, and every file that the log lists as *stored* must be present,
+    unless its hash is in *excused*.
     """
     files = folder / CONTENTS
     present = {path.name for path in files.rglob("*") if path.is_file()}
@@ -173,7 +177,7 @@ def _check_evidence(
             raise InvalidBackupError(file.path, f"sha256 {name}", file.sha256)
     if manifest.evidence is None:
         return
-    for position, sha256 in evidence_recorded_as_stored(restoration.entries(0)):
+    for _, _, sha256, position in stored:
         if sha256 not in present and sha256 not in excused:
             where = f"{EVIDENCE} {sha256}"
             raise InvalidBackupError(

@@ -28,6 +28,7 @@ from services.tools.backup.create import (
     create_backup,
     omission_message,
 )
+from services.tools.backup.destination import check_manual_target
 from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.backup.key_checks import (
     CheckedKeys,
@@ -64,6 +65,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.tools.backup.manifest import KeysManifest, Manifest
+    from services.tools.backup.replayed import Replayed
     from thidua.tlog.policy import Policy
 
 MIB = 1 << 20
@@ -115,6 +117,7 @@ class BackupSettings(EvidenceStoreSettings):
     notifications_dir: Path | None = None
     vault_url: SecretStr | None = None
     home: Path | None = None
+    backup_dir: Path | None = None
     access: Mode | None = None
 
     @classmethod
@@ -216,11 +219,6 @@ def backup(
         if check_only:
             _verify_backup(folder, keys, policy, home, as_json=as_json)
             return
-        for target in (folder, keys):
-            if target is not None and os.path.lexists(target):
-                raise TargetExistsError(target)
-        if keys is not None:
-            check_folders_separate(folder, keys)
         settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
@@ -229,6 +227,12 @@ def backup(
             redis_url=redis_url,
             home=home,
         )
+        check_manual_target(home, settings.backup_dir, folder)
+        for target in (folder, keys):
+            if target is not None and os.path.lexists(target):
+                raise TargetExistsError(target)
+        if keys is not None:
+            check_folders_separate(folder, keys)
         trust_policy = load_trust_policy(policy, home, settings.archive_dir)
         public_files = [
             path for path in (home / RECORD, policy or home / POLICY_FILE) if path.exists()
@@ -279,6 +283,7 @@ async def write_backup(
     disk_use: DiskUse = INDEPENDENT,
     *,
     fills_evidence_gaps: bool = False,
+    replayed: Replayed | None = None,
 ) -> tuple[Manifest, str]:
     """Write a backup like :func:`back_up_from_settings`, without allowing the log to be trimmed up to it."""
     address = settings.commit_point_evidence_address
@@ -297,6 +302,7 @@ async def write_backup(
             has_commit_point=await log.has_commit_point(),
             fills_evidence_gaps=fills_evidence_gaps,
             access=settings.access_mode,
+            replayed=replayed,
         )
         return await create_backup(
             sources, folder, WallClock().now(), _print_waiting_message, disk_use

@@ -91,7 +91,7 @@ def check(
             # A file that is deleted during the check is in the first listing, a new one in the second.
             stored = _stored_evidence(settings.commit_point_evidence_address)
             entries = read_committed_entries(commit_point, restoration, sealed.entries())
-            listed = {sha256 for _, sha256 in evidence_recorded_as_stored(entries)}
+            listed = {file.sha256 for file in evidence_recorded_as_stored(entries)}
             stored |= _stored_evidence(settings.commit_point_evidence_address)
     has_evidence = settings.commit_point_evidence_address is not None
     document = {

@@ -90,7 +90,7 @@ def complete_evidence(
 
     Return the number of listed files that the bucket then has, and the hashes of the missing ones.
     """
-    listed = {sha256 for _, sha256 in evidence_recorded_as_stored(restoration.entries(0))}
+    listed = {file.sha256 for file in evidence_recorded_as_stored(restoration.entries(0))}
     store = BucketStore(address)
     with closing(store.bucket):
         missing = listed - store.complete_files()

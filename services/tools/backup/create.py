@@ -37,7 +37,7 @@ from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
 from services.tools.backup.atomic_folder import INDEPENDENT, AtomicFolderWriter, DiskUse
-from services.tools.backup.evidence_copy import EvidenceBackupCopier
+from services.tools.backup.evidence_copy import EvidenceBackupCopier, evidence_recorded_as_stored
 from services.tools.backup.manifest import (
     ARCHIVE,
     MANIFEST,
@@ -47,6 +47,7 @@ from services.tools.backup.manifest import (
     Manifest,
     ManifestFingerprints,
 )
+from services.tools.backup.reaching import real_path
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import contains_credentials
@@ -72,6 +73,7 @@ if TYPE_CHECKING:
 
     from services.access.mode import Mode
     from services.door.evidence.bucket import BucketStore
+    from services.tools.backup.replayed import Replayed
     from thidua.log.redis_log import RedisLog
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.policy import Policy
@@ -170,6 +172,8 @@ class BackupSources:
     - ``notifications``: the folder of the notification service's store, which holds the mail addresses.
     - ``configuration``: the configuration files, which must contain no secrets.
     - ``access``: who may read the log, if that is known.
+    - ``replayed``: an earlier backup that this one is presumed to continue. Its entries are not read again, and
+      its fingerprints are kept. The caller must then apply ``check_continuation``.
     """
 
     log: RedisLog
@@ -185,6 +189,7 @@ class BackupSources:
     has_commit_point: bool = False
     fills_evidence_gaps: bool = False
     access: Mode | None = None
+    replayed: Replayed | None = None
 
 
 async def create_backup(
@@ -216,7 +221,10 @@ async def create_backup(
             draft.write(SUBSCRIPTIONS, saved)
         public = archive_folder(sources.archive)
         checkpoint, final = await asyncio.to_thread(_latest_checkpoint, public, sources.policy)
-        figures = await asyncio.to_thread(_read_fingerprints, sources.engine)
+        if sources.replayed is None:
+            figures = await asyncio.to_thread(_read_fingerprints, sources.engine)
+        else:
+            figures = sources.replayed.figures
         with evidence.pause_deletions():
             beyond = await take_snapshot(sources.log, checkpoint.size)
             await asyncio.to_thread(evidence.finish)
@@ -252,12 +260,15 @@ def _write_backup(
     draft.check_space_for_copies({f"{ARCHIVE}/{member}": public / member for member in members})
     copy_archive_files(draft, public, members)
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
-    check_merkle_tree(draft.folder / ARCHIVE, checkpoint)
+    replayed = sources.replayed
+    known = 0 if replayed is None else replayed.end.sealed
+    check_merkle_tree(draft.folder / ARCHIVE, checkpoint, after=known)
     draft.write(REDIS, beyond.model_dump_json().encode())
     if sources.fills_evidence_gaps and not sources.bucket:
-        archived = TileFolder(draft.folder / ARCHIVE, checkpoint.size).entries()
+        archived = TileFolder(draft.folder / ARCHIVE, checkpoint.size).entries(known)
         entries = chain(archived, enumerate(beyond.entries, checkpoint.size + 1))
-        evidence.fill_gaps(entries, draft.previous)
+        stored = evidence_recorded_as_stored(entries, replayed.evidence if replayed else ())
+        evidence.fill_gaps(stored, draft.previous)
     if read_unannounced_restores(public.parent):
         draft.copy(public.parent / RESTORES, RESTORES)
     for path in sources.configuration:
@@ -317,7 +328,7 @@ def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
 
 def check_folders_separate(target: Path, keys: Path) -> None:
     """Raise :class:`NestedFoldersError` if either folder is inside the other."""
-    backup_folder, keys_folder = target.resolve(), keys.resolve()
+    backup_folder, keys_folder = real_path(target), real_path(keys)
     if backup_folder.is_relative_to(keys_folder) or keys_folder.is_relative_to(backup_folder):
         raise NestedFoldersError(keys)
 

@@ -15,6 +15,7 @@ from sqlalchemy import MetaData
 from services.archive.store import SealedLog
 from services.door.evidence.settings import COMMIT_POINT_FOLDER
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
+from services.tools.backup.destination import DISCARDED
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
 from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, exit_on_error
@@ -260,7 +261,7 @@ def _delete_stored_data(settings: BackupSettings) -> None:
 def _move_keys_aside(home: Path) -> Path:
     """Move the keys and then the log's initialisation record to ``discarded/``, so that a new log gets new keys."""
     now = WallClock().now().strftime("%Y%m%dT%H%M%SZ")
-    discarded_folder = home / "discarded" / now
+    discarded_folder = home / DISCARDED / now
     discarded_folder.mkdir(mode=0o700, parents=True)
     for name in (KEYS, RECORD, POLICY_FILE):
         if (home / name).exists():

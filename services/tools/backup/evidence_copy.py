@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import nullcontext
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deletion_lock
 from thidua._language import both, concat
@@ -14,7 +14,7 @@ from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
     from contextlib import AbstractContextManager
     from pathlib import Path
 
@@ -28,6 +28,15 @@ NOT_FOUND: Final = both("không còn bản nguyên vẹn", "no intact copy was f
 FROM_PREVIOUS: Final = both("lấy từ bản sao lưu trước", "taken from the previous backup")
 """The notes on evidence files that the store could not supply. Manifests contain these exact texts."""
 _STORED: Final = wire_names(EvidenceStoredV2)
+
+
+class StoredEvidence(NamedTuple):
+    """A unit's file that the entry at ``position`` records as stored."""
+
+    subject: str
+    unit: str
+    sha256: str
+    position: int
 
 
 class EvidenceBackupCopier:
@@ -133,11 +142,11 @@ class EvidenceBackupCopier:
             self._copied.remove(name)
         self.copy_contents()
 
-    def fill_gaps(self, entries: Iterable[tuple[int, bytes]], previous: Path | None) -> None:
-        """Take from the *previous* backup the files that the log's *entries* list but the copy lacks, and note each."""
+    def fill_gaps(self, stored: Iterable[StoredEvidence], previous: Path | None) -> None:
+        """Take from the *previous* backup the files that the log lists as *stored* but the copy lacks, and note each."""
         if self.count is None:
             return
-        for sha256 in {sha256 for _, sha256 in evidence_recorded_as_stored(entries)}:
+        for sha256 in {file.sha256 for file in stored}:
             if (name := _content_name(sha256)) not in self._copied:
                 is_found = previous is not None and self._copy_previous(previous, sha256)
                 self._notes.append(f"{name}: {FROM_PREVIOUS if is_found else NOT_FOUND}")
@@ -172,9 +181,11 @@ def noted_files(omissions: Iterable[str], note: str) -> tuple[str, ...]:
     return tuple(name.rpartition("/")[2] for name, _, text in lines if text == note)
 
 
-def evidence_recorded_as_stored(entries: Iterable[tuple[int, bytes]]) -> Iterable[tuple[int, str]]:
-    """Return the log position and hash of each evidence file that the log records as stored and not as deleted since."""
-    stored: dict[tuple[str, str, str], tuple[int, str]] = {}
+def evidence_recorded_as_stored(
+    entries: Iterable[tuple[int, bytes]], earlier: Iterable[StoredEvidence] = ()
+) -> Iterator[StoredEvidence]:
+    """Yield the files that the log records as stored and not as deleted since, given those before *entries*."""
+    stored = {(file.subject, file.unit, file.sha256): file.position for file in earlier}
     for position, raw in entries:
         entry = json.loads(raw)
         if "jws" not in entry or "refused" in entry:
@@ -183,11 +194,12 @@ def evidence_recorded_as_stored(entries: Iterable[tuple[int, bytes]]) -> Iterabl
         if type_of(payload) in _STORED:
             event = json.loads(payload)
             sha256 = event["data"]["evidence"]["sha256"]
-            stored[event["subject"], event["data"]["unit"], sha256] = position, sha256
+            stored[event["subject"], event["data"]["unit"], sha256] = position
         elif type_of(payload) == EvidenceDeleted.TYPE:
             event = json.loads(payload)
             stored.pop((event["subject"], event["data"]["unit"], event["data"]["sha256"]), None)
-    return stored.values()
+    for key, position in stored.items():
+        yield StoredEvidence(*key, position)
 
 
 def _content_name(sha256: str) -> str:

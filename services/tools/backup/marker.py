@@ -46,6 +46,12 @@ def read_backup_marker(target: Path) -> BackupMarker | None:
     return marker
 
 
+def is_replayed(target: Path) -> bool:
+    """Return whether the extra backup *target* has passed a full verification. It may have, if its marker is unreadable."""
+    marker = read_backup_marker(target)
+    return marker is None or marker.proof == "whole"
+
+
 def record_verification(target: Path, proof: Proof, now: datetime) -> None:
     """Record the result of verifying *target*, if it has a marker."""
     if (marker := read_backup_marker(target)) is not None:

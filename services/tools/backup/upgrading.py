@@ -25,6 +25,7 @@ from services.tools.backup.commands import (
     EvidenceDir,
     back_up_from_settings,
 )
+from services.tools.backup.destination import check_manual_target
 from services.tools.backup.marker import record_backup, record_verification
 from services.tools.operations.log.log_commands import (
     HOME,
@@ -157,6 +158,7 @@ def upgrade(
                 return
             if folder is None:
                 raise BackupMissingError
+            check_manual_target(home, settings.backup_dir, folder)
             trust_policy = load_trust_policy(policy, home, settings.archive_dir)
             manifest, sha256 = asyncio.run(
                 back_up_from_settings(settings, trust_policy, folder, engine)

@@ -20,8 +20,9 @@ from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
-from services.tools.caretaker.backup_status import measure_uncopied, report_backups
+from services.tools.caretaker.backup_status import BackupStatus
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
+from services.tools.caretaker.own_thread import run_in_own_thread
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua._language import Language
 from thidua.clock import WallClock
@@ -47,12 +48,12 @@ def create_app() -> FastAPI:
     backups = BackupScheduler(
         BackupScheduleSettings.from_environment(), environment, WallClock().now
     )
-    backup_metrics = BackupMetrics(backups)
-    figures.registry.register(backup_metrics)
+    backup_status = BackupStatus(backups)
+    figures.registry.register(BackupMetrics(backup_status))
     figures.tasks.add(
         BackgroundTask(
             "backups",
-            backups.run_due_tasks,
+            partial(run_in_own_thread, backups.run_due_tasks),
             BACKUP_POLL_SECONDS,
             delay=BACKUP_DELAY_SECONDS,
             patience=BACKUP_PATIENCE_SECONDS,
@@ -60,11 +61,16 @@ def create_app() -> FastAPI:
     )
     watch = HealthWatch(
         AlertSettings.from_environment(),
-        partial(report_backups, backups),
+        backup_status.report,
         figures.page,
         WallClock().now,
     )
-    figures.tasks.add(BackgroundTask("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
+
+    async def check_health() -> None:
+        await backup_status.measure(WallClock().now())
+        await watch.check()
+
+    figures.tasks.add(BackgroundTask("alerts", check_health, CHECK_SECONDS, delay=CHECK_SECONDS))
     figures.ready.set(1)
 
     @asynccontextmanager
@@ -79,17 +85,17 @@ def create_app() -> FastAPI:
         return "caretaker position=0", []
 
     async def metrics() -> bytes:
-        await backup_metrics.read_log()
-        return figures.page()
+        await backup_status.measure(WallClock().now())
+        return await asyncio.to_thread(figures.page)
 
     app = FastAPI(lifespan=lifespan, openapi_url=None)
     tell_health(app, ready, metrics)
 
     @app.get(CARETAKER_STATUS_PATH)
     async def status(language: Language | None = None) -> Response:
+        await backup_status.measure(WallClock().now())
         report = await asyncio.to_thread(watch.status)
-        uncopied = await measure_uncopied(backups, WallClock().now())
-        report = replace(report, uncopied=uncopied).in_language(language)
+        report = replace(report, uncopied=backup_status.uncopied).in_language(language)
         return Response(CARETAKER_STATUS.dump_json(report), media_type="application/json")
 
     return app

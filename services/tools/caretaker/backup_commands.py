@@ -11,8 +11,15 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
+from services.tools.backup.atomic_folder import set_mode
 from services.tools.backup.bucket_copy import BackupBucket, BackupNotInBucketError
 from services.tools.backup.create import back_up_keys, check_folders_separate
+from services.tools.backup.destination import (
+    WrongFolderError,
+    check_folder,
+    log_identifier,
+    require_folder,
+)
 from services.tools.backup.encrypted_keys import open_keys_copy, write_encrypted_copy
 from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import (
@@ -21,9 +28,10 @@ from services.tools.backup.manifest import (
     read_keys_manifest,
     read_manifest,
 )
-from services.tools.backup.retention import BackupName
+from services.tools.backup.reaching import FolderSilentError, reach
+from services.tools.backup.retention import BackupName, oldest_first
 from services.tools.caretaker.backup_folder import BackupFolder, BackupRunningError
-from services.tools.caretaker.backup_scheduler import BackupScheduler, log_identifier
+from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_state import (
     COPIES_FILE,
@@ -33,8 +41,12 @@ from services.tools.caretaker.backup_state import (
     read_record,
     write_record,
 )
-from services.tools.caretaker.folder_commands import confirm_folder, parse_place, withdraw_folder
-from services.tools.caretaker.off_machine import MountMissingError, check_mount
+from services.tools.caretaker.folder_commands import (
+    confirm_folder,
+    parse_place,
+    try_as_caretaker,
+    withdraw_folder,
+)
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.keys.root_key import warn_if_copy_lacks_root_key
@@ -43,6 +55,7 @@ from services.tools.operations.provisioning.key_digests import (
     commit_point_file,
     key_digests,
     list_secret_names,
+    refresh_key_digests,
     secret_digests,
     split_digests,
 )
@@ -110,8 +123,12 @@ def run() -> None:
         folder = settings.require_backup_dir()
         scheduler = BackupScheduler(settings, os.environ, WallClock().now)  # noqa: TID251 - passed on to the tasks
         GenesisRecord.read(settings.home)
-        # The caretaker could neither share nor delete another user's files.
-        if folder.exists() and folder.stat().st_uid != os.geteuid():
+        scheduler.require_folder()
+        # The caretaker could neither share nor delete another user's files. A share may show any owner.
+        if folder.exists() and os.geteuid() not in {
+            folder.stat().st_uid,
+            settings.home.stat().st_uid,
+        }:
             raise SettingsError(
                 "THIDUA_BACKUP_DIR",
                 concat(
@@ -146,10 +163,9 @@ def list_all(as_json: AsJson = False) -> None:
         if folder is not None:
             # The bucket's backups are still listed, because they may be all that is left.
             try:
-                check_mount(settings.home, folder)
-            except MountMissingError as error:
+                rows += reach(folder, lambda: _describe_local(settings.home, folder))
+            except FolderSilentError as error:
                 note(message_of(error))
-            rows += _describe_all("local", BackupFolder(folder))
         if folder is None or settings.bucket_address is not None:
             with closing(BackupBucket(settings.require_bucket_address())) as bucket:
                 rows += _describe_all("bucket", bucket)
@@ -220,7 +236,7 @@ def delete_series(
     with exit_on_error():
         address = BackupScheduleSettings.from_environment().require_bucket_address()
         with closing(BackupBucket(address)) as bucket:
-            names = bucket.names()
+            names = oldest_first(bucket.names(), WallClock().now())
             doomed = [name for name in names if name.series == series]
             if not doomed:
                 raise BackupNotInBucketError(series, address)
@@ -363,7 +379,7 @@ def confirm_copy(
     with exit_on_error():
         path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
         GenesisRecord.read(home)
-        check_mount(home, path.parent)
+        require_folder(home, path.parent)
         identifier = log_identifier(home) or ""
         copies = read_record(Copies, path, identifier) or Copies(log=identifier)
         if not folder.exists():
@@ -382,7 +398,8 @@ def confirm_copy(
             copies = copies.model_copy(update={"backup": copy})
         write_record(path, copies)
         # The caretaker runs as another user than the operator's container.
-        path.chmod(0o644)
+        set_mode(path, 0o644)
+        refresh_key_digests(home)
     echo(both("ĐÃ GHI NHẬN", "RECORDED"))
     if copies.backup is not None:
         echo(
@@ -398,6 +415,7 @@ def confirm_copy(
 
 app.command("confirm-folder")(confirm_folder)
 app.command("withdraw-folder")(withdraw_folder)
+app.command("try-folder", hidden=True)(try_as_caretaker)
 
 
 def _refuse_placeholder(folder: Path) -> None:
@@ -497,7 +515,8 @@ def _is_superseded(bucket: BackupBucket, old: list[BackupName], newer: list[Back
 
 def _latest_backup(bucket: BackupBucket) -> BackupName | None:
     """Return the newest backup in the bucket, unless the bucket has backups of several logs."""
-    names = bucket.names()
+    now = WallClock().now()
+    names = oldest_first(bucket.names(), now)
     newest_by_series = {name.series: name for name in names}
     origins = {bucket.read_manifest(name).origin for name in newest_by_series.values()}
     if len(origins) > 1:
@@ -511,26 +530,65 @@ def _latest_backup(bucket: BackupBucket) -> BackupName | None:
                 ),
             )
         )
-    return names[-1] if names else None
+    if not names:
+        return None
+    future = [name for name in names if name.is_future(now)]
+    if future == names:
+        raise BackupChoiceError(
+            both(
+                "mọi bản sao lưu đều ghi ngày trong tương lai; hãy kiểm tra đồng hồ máy này, hoặc nêu tên",
+                "every backup is dated in the future; check this machine's clock, or give a name",
+            )
+        )
+    reached = bucket.read_manifest(names[-1]).log.position
+    for name in future:
+        if (position := _describe("bucket", name, bucket)["position"] or 0) > reached:
+            raise BackupChoiceError(
+                both(
+                    f"{name} ghi ngày trong tương lai nhưng có đến mục {position}, còn {names[-1]} dừng ở mục {reached}; hãy kiểm tra đồng hồ máy này, hoặc nêu tên",
+                    f"{name} is dated in the future but reaches entry {position}, while {names[-1]} ends at entry {reached}; check this machine's clock, or give a name",
+                )
+            )
+    return names[-1]
 
 
 def _format_row(row: dict[str, Any]) -> str:
     start = f"{row['place']}\t{row['name']}\t"
     if not row["origin"]:
         return concat(start, both("HỎNG", "DAMAGED"))
-    line = concat(
-        f"{start}{row['origin']}\t",
-        both("vị trí", "position"),
-        f" {row['position']}\t{row['bytes'] / MIB:.1f} MiB",
-    )
+    cells = [
+        concat(f"{start}{row['origin']}\t", both("vị trí", "position"), f" {row['position']}"),
+        f"{row['bytes'] / MIB:.1f} MiB",
+    ]
     if row["extra"]:
-        return concat(line, "\t", both("bổ sung", "extra"))
-    return line
+        cells.append(both("bổ sung", "extra"))
+    if not row["replayed"]:
+        cells.append(both("chưa xét lại", "not replayed"))
+    if row["future"]:
+        cells.append(both("GHI NGÀY TRONG TƯƠNG LAI", "DATED IN THE FUTURE"))
+    return join("\t", cells)
+
+
+def _describe_local(home: Path, folder: Path) -> list[dict[str, Any]]:
+    try:
+        check_folder(home, folder)
+    except WrongFolderError as error:
+        note(message_of(error))
+    return _describe_all("local", BackupFolder(folder))
 
 
 def _describe_all(place: str, backups: BackupPlace) -> list[dict[str, Any]]:
+    now = WallClock().now()
     extras = backups.extra_names()
-    return [_describe(place, name, backups) | {"extra": name in extras} for name in backups.names()]
+    rows = []
+    for name in oldest_first(backups.names(), now):
+        is_replayed = name not in extras
+        if name in extras:
+            with suppress(ArchiveFaultError, ArchiveUnreadableError, BackupNotInBucketError):
+                is_replayed = backups.summarise_extra(name).is_replayed
+        marks = {"extra": name in extras, "replayed": is_replayed, "future": name.is_future(now)}
+        rows.append(_describe(place, name, backups) | marks)
+    return rows
 
 
 def _describe(place: str, name: BackupName, backups: BackupPlace) -> dict[str, Any]:

@@ -11,9 +11,11 @@ from typing import TYPE_CHECKING, Final
 
 import structlog
 
+from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import read_manifest
-from services.tools.backup.marker import EXTRA_SUFFIX, extra_marker_path
+from services.tools.backup.marker import EXTRA_SUFFIX, extra_marker_path, is_replayed
 from services.tools.backup.retention import parse_backup_names
+from services.tools.backup.rotation import ExtraSummary
 from services.tools.caretaker.backup_state import WORK_FOLDER
 from thidua._language import both, concat
 from thidua.errors import RetryError
@@ -46,17 +48,19 @@ class BackupFolder:
     path: Path
 
     def names(self) -> list[BackupName]:
-        """Return the names of the backups of all series, oldest first."""
-        if not self.path.is_dir():
-            return []
+        """Return the names of the backups of all series, by date."""
         return parse_backup_names(
-            child.name for child in self.path.iterdir() if child.is_dir() and not child.is_symlink()
+            entry.name for entry in self._list() if entry.is_dir(follow_symlinks=False)
         )
 
     def extra_names(self) -> list[BackupName]:
         """Return the names that are marked as extra backups. An interrupted task leaves one without a backup."""
-        markers = self.path.glob(f"*{EXTRA_SUFFIX}")
-        return parse_backup_names(marker.name.removesuffix(EXTRA_SUFFIX) for marker in markers)
+        markers = (entry.name for entry in self._list() if entry.name.endswith(EXTRA_SUFFIX))
+        return parse_backup_names(marker.removesuffix(EXTRA_SUFFIX) for marker in markers)
+
+    def summarise_extra(self, name: BackupName) -> ExtraSummary:
+        end = LogEnd.of_backup(self.read_manifest(name))
+        return ExtraSummary(end, is_replayed(self.path / str(name)))
 
     def read_manifest(self, name: BackupName) -> Manifest:
         return read_manifest(self.path / str(name))
@@ -100,3 +104,11 @@ class BackupFolder:
             yield work
         finally:
             shutil.rmtree(work, ignore_errors=True)
+
+    def _list(self) -> list[os.DirEntry[str]]:
+        """List the folder. A read error propagates, because an extra backup would otherwise pass for a nightly one."""
+        try:
+            with os.scandir(self.path) as entries:
+                return list(entries)
+        except (FileNotFoundError, NotADirectoryError):
+            return []

@@ -8,32 +8,27 @@ from typing import TYPE_CHECKING
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from services.tools.caretaker.backup_status import measure_uncopied, report_backups
-from services.tools.caretaker.off_machine import MountMissingError
+from services.tools.backup.destination import WrongFolderError
+from services.tools.backup.reaching import FolderSilentError
+from services.tools.caretaker.backup_status import read_folder
 from thidua.clock import WallClock, parse_instant
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.caretaker.backup_scheduler import BackupScheduler
-    from services.tools.operations.health.backup_report import Uncopied
+    from services.tools.caretaker.backup_status import BackupStatus
 
 
 class BackupMetrics(Collector):
     """A collector for the state of a backup scheduler."""
 
-    def __init__(self, scheduler: BackupScheduler) -> None:
-        self._scheduler = scheduler
-        self._uncopied: Uncopied | None = None
-
-    async def read_log(self) -> None:
-        """Measure what needs the stores, which :meth:`collect` cannot wait for."""
-        self._uncopied = await measure_uncopied(self._scheduler, WallClock().now())
+    def __init__(self, status: BackupStatus) -> None:
+        self._status = status
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
         """Yield the current values."""
         now = WallClock().now()
-        report = report_backups(self._scheduler, now)
+        report = self._status.report(now)
         yield GaugeMetricFamily(
             "thidua_backup_problems",
             "Backups that are overdue or failed verification.",
@@ -49,8 +44,9 @@ class BackupMetrics(Collector):
             "Time of the newest data that each backup task has stored.",
             labels=["task"],
         )
-        with suppress(OSError, MountMissingError):
-            schedule = self._scheduler.schedule(now)
+        with suppress(OSError, WrongFolderError, FolderSilentError):
+            scheduler = self._status.scheduler
+            schedule = read_folder(scheduler, lambda: scheduler.schedule(now))
             if schedule:
                 for task, state in schedule.tasks.items():
                     if state.saved is not None:
@@ -66,8 +62,8 @@ class BackupMetrics(Collector):
             "thidua_uncopied_since_timestamp_seconds",
             "Arrival time of the first entry that exists only on this machine.",
         )
-        if self._uncopied is not None:
-            entries.add_metric([], self._uncopied.entries)
-            if self._uncopied.since is not None:
-                since.add_metric([], parse_instant(self._uncopied.since).timestamp())
+        if (uncopied := self._status.uncopied) is not None:
+            entries.add_metric([], uncopied.entries)
+            if uncopied.since is not None:
+                since.add_metric([], parse_instant(uncopied.since).timestamp())
         yield from (entries, since)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
@@ -12,7 +13,7 @@ from thidua._language import both, concat
 from thidua.clock import LOCAL
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Sequence
     from pathlib import Path
 
     from services.tools.backup.retention import BackupName
@@ -34,8 +35,12 @@ FIRST_RETRY: Final = timedelta(minutes=2)
 LONGEST_RETRY: Final = HOUR
 CONFIRMED_COPY_DAYS: Final = 8
 """The age up to which a backup that the operator copied off the machine counts. It allows for a weekly routine."""
-VAULT_DAYS: Final = 28
-"""The age at which a backup of the vault is deleted. An erased name must be gone from all copies within 30 days."""
+VAULT_AGE: Final = timedelta(days=21)
+"""
+The age at which a backup of the vault is deleted, even the last one.
+
+An erased name must be gone from all copies within 30 days, also if a hold delays the deletion.
+"""
 _NIGHT: Final = datetime(2000, 1, 1, 2, tzinfo=LOCAL)
 _LABELS: Final[dict[AnyTask, tuple[str, str]]] = {
     "backup": ("sao lưu", "the backup"),
@@ -63,6 +68,10 @@ def is_due(task: Task, schedule: Schedule, interval: timedelta, now: datetime) -
         latest = schedule.tasks["backup"].saved
         return latest is not None and latest != state.saved
     period_start = now - (now - _NIGHT) % interval
+    # What has expired during a hold is deleted at its end, before another can begin.
+    released = None if schedule.running_time is None else schedule.running_time.released
+    if released is not None and released <= now:
+        period_start = max(period_start, released)
     # A time in the future was recorded while the clock was ahead.
     return state.saved is None or not period_start <= state.saved <= now
 
@@ -75,11 +84,6 @@ def is_waiting_to_retry(state: TaskState, now: datetime) -> bool:
 def retry_delay(failure: Failure) -> timedelta:
     """Return the pause after a failed attempt, which doubles with each failure."""
     return min(FIRST_RETRY * (1 << min(failure.count - 1, 10)), LONGEST_RETRY)
-
-
-def select_expired_vault_backups(names: Iterable[BackupName], now: datetime) -> list[BackupName]:
-    """Return the vault's backups to delete. Even the last one expires, because it may hold erased names."""
-    return [name for name in names if now - name.made >= timedelta(days=VAULT_DAYS)]
 
 
 def assess_backups(
@@ -109,14 +113,7 @@ def assess_backups(
         reason = "" if state.failure is None else f": {state.failure.reason}"
         # An idle log needs no extra backups, so those are never overdue.
         if task in schedule.tasks and _is_overdue(state, interval, now):
-            age = (now - (state.saved or state.since)) // HOUR
-            problems[f"{task}-overdue"] = concat(
-                both(
-                    f"đã {age} giờ chưa {vietnamese} được",
-                    f"{english} has not succeeded for {age} hours",
-                ),
-                reason,
-            )
+            problems[f"{task}-overdue"] = concat(_describe_overdue(task, state, now), reason)
         elif state.failure is not None:
             is_serious = state.failure.is_invalid or (task == "backup" and state.saved is None)
             (problems if is_serious else warnings)[f"{task}-failed"] = concat(
@@ -167,8 +164,38 @@ def assess_backups(
     if warning := _keys_copy_warning(copies, key_digests, installation):
         warnings["keys-not-copied"] = warning
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
-    hours = None if saved is None else max(0.0, (now - saved) / HOUR)
+    hours = None if saved is None or saved > now else (now - saved) / HOUR
     return BackupReport(latest=latest, hours=hours, problems=problems, warnings=warnings)
+
+
+def warn_of_retention(
+    hold: timedelta | None, future: Sequence[BackupName], deletion_failure: str | None
+) -> dict[str, str]:
+    """Return the warnings about backups that stay longer than usual, given the rest of a *hold*."""
+    warnings = {}
+    if hold is not None:
+        days = math.ceil(hold / timedelta(days=1))
+        warnings["expiry-held"] = both(
+            f"ngày giờ của máy đã cách quãng hơn hai ngày (tắt máy lâu hoặc đồng hồ sai), nên chưa xóa bản sao lưu hết hạn cho đến khi máy chạy thêm {days} ngày; hãy kiểm tra đồng hồ",
+            f"the machine's date has jumped by more than two days (a long stop, or a wrong clock), so no backup expires until it has run for {days} more {'day' if days == 1 else 'days'}; check the clock",
+        )
+    if future:
+        warnings["backups-in-future"] = concat(
+            both(
+                "có bản sao lưu ghi ngày trong tương lai; nếu đồng hồ hiện đã đúng, đó không phải bản mới nhất và sẽ tự hết hạn",
+                "a backup is dated in the future; if the clock is right now, it is not the newest, and will expire by itself",
+            ),
+            f": {_list_files(tuple(map(str, future)))}",
+        )
+    if deletion_failure is not None:
+        warnings["bucket-not-rotated"] = concat(
+            both(
+                "kho S3 đã nhận bản sao lưu nhưng chưa xóa được các bản cũ; sẽ thử lại hằng đêm",
+                "the bucket has the backups, but old ones could not be deleted; that is retried every night",
+            ),
+            f": {deletion_failure}",
+        )
+    return warnings
 
 
 def _list_files(hashes: tuple[str, ...]) -> str:
@@ -176,8 +203,26 @@ def _list_files(hashes: tuple[str, ...]) -> str:
     return f"{first} (+{len(others)})" if others else first
 
 
+def _describe_overdue(task: AnyTask, state: TaskState, now: datetime) -> str:
+    vietnamese, english = _LABELS[task]
+    age = (now - (state.saved or state.since)) // HOUR
+    if age < 0:
+        return both(
+            f"chưa {vietnamese} được từ khi đồng hồ lùi lại",
+            f"{english} has not succeeded since the clock went back",
+        )
+    return both(
+        f"đã {age} giờ chưa {vietnamese} được", f"{english} has not succeeded for {age} hours"
+    )
+
+
 def _is_overdue(state: TaskState, interval: timedelta, now: datetime) -> bool:
-    return now > (state.since if state.saved is None else state.saved + interval) + GRACE
+    if state.saved is None:
+        return now > state.since + GRACE
+    # A backup that is dated in the future must not hide that no later one succeeds.
+    if state.saved > now:
+        return state.failure is not None
+    return now > state.saved + interval + GRACE
 
 
 def _backup_copy_warning(
@@ -189,7 +234,9 @@ def _backup_copy_warning(
 ) -> str | None:
     """Return the warning if no recent backup is stored off the machine. *backup* is the one to copy, if any."""
     bucket = schedule.tasks.get("bucket")
-    days = None if copies.backup is None else (now - copies.backup.made).days
+    days = None
+    if copies.backup is not None and copies.backup.made <= now:
+        days = (now - copies.backup.made).days
     # A bucket copy that falls behind is reported as overdue.
     if (bucket and bucket.saved) or (days is not None and days < CONFIRMED_COPY_DAYS):
         return None

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import asyncio
-import hashlib
 import secrets
+import time
 from contextlib import ExitStack, suppress
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
@@ -12,14 +11,21 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from services.tools.backup.atomic_folder import has_hard_links
+from services.tools.backup.destination import (
+    SCHEDULE_FILE,
+    WrongFolderError,
+    check_folder,
+    log_identifier,
+    require_folder,
+)
 from services.tools.backup.history import History, LogEnd
 from services.tools.backup.marker import read_backup_marker
+from services.tools.backup.reaching import FolderSilentError, reach
 from services.tools.backup.retention import BackupName
 from services.tools.backup.rotation import KEPT_EXTRAS, select_expired, select_superseded
 from services.tools.caretaker.backup_folder import BackupFolder, BackupRunningError
-from services.tools.caretaker.backup_rules import is_due, select_expired_vault_backups
+from services.tools.caretaker.backup_rules import VAULT_AGE, is_due
 from services.tools.caretaker.backup_state import (
-    SCHEDULE_FILE,
     Contents,
     Failure,
     Schedule,
@@ -34,8 +40,9 @@ from services.tools.caretaker.extra_rules import (
     newest_backup,
 )
 from services.tools.caretaker.live_log import LiveLog
-from services.tools.caretaker.off_machine import MountMissingError, check_mount
-from services.tools.caretaker.task_process import TaskFailedError, TaskRunner
+from services.tools.caretaker.running_time import RunningTime
+from services.tools.caretaker.task_process import TaskFailedError, TaskRunner, cpu_seconds
+from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.backup_marker import FILE as MARKER_FILE
 from services.tools.operations.health.backup_marker import read_marker
 from thidua._language import both
@@ -44,38 +51,41 @@ from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from datetime import datetime
-    from pathlib import Path
 
+    from services.tools.backup.retention import ExpiryTime
     from services.tools.caretaker.backup_settings import BackupScheduleSettings
     from services.tools.caretaker.backup_state import AnyTask
     from services.tools.operations.health.backup_marker import BackupMarker
 
 log = structlog.get_logger(__name__)
 
-GENESIS_RECORD: Final = "founded.json"
-
-
-def log_identifier(home: Path) -> str | None:
-    """Return the hash of the log's genesis record, or ``None`` if the log has not been initialised."""
-    try:
-        return hashlib.sha256((home / GENESIS_RECORD).read_bytes()).hexdigest()
-    except FileNotFoundError:
-        return None
+SAVE_INTERVAL: Final = timedelta(minutes=10)
+"""How often an idle scheduler stores its running time."""
 
 
 class BackupScheduler:
-    """The scheduled backups of one machine. The tasks read the same settings from *environment*."""
+    """
+    The scheduled backups of one machine. The tasks read the same settings from *environment*.
+
+    *uptime* and *cpu_time* are clocks in seconds that never jump. The methods block while the backup folder is
+    silent, so the caretaker runs the tasks in a thread of their own, and reads the state through ``reach``.
+    """
 
     def __init__(
         self,
         settings: BackupScheduleSettings,
         environment: Mapping[str, str],
         now: Callable[[], datetime],
+        uptime: Callable[[], float] = time.monotonic,
+        cpu_time: Callable[[], float] = cpu_seconds,
     ) -> None:
         self.settings = settings.checked()
         self.live_log = LiveLog(settings)
         self.runner = TaskRunner(environment, settings.backup_reserve)
         self._now = now
+        self._uptime = uptime
+        self._cpu_time = cpu_time
+        self._counted_until = uptime()
         self._last_seen: Schedule | None = None
         self._is_unsaved = False
         self._grown_at: datetime | None = None
@@ -84,19 +94,21 @@ class BackupScheduler:
         """
         Return the progress of the configured tasks, or ``None`` if the log has not been initialised.
 
-        Raises :class:`MountMissingError`, because the progress is stored in the backup folder.
+        Raises ``WrongFolderError``, because the progress is stored in the backup folder.
         """
         identifier = log_identifier(self.settings.home)
         folder = self.settings.backup_dir
         if identifier is None:
             return None
-        self._check_mount()
+        self._check_folder()
         known = self._last_seen if self._last_seen and self._last_seen.log == identifier else None
         stored = None
         if folder is not None and not self._is_unsaved:
             stored = read_record(Schedule, folder / SCHEDULE_FILE, identifier)
         source = stored or known or Schedule(log=identifier, series=secrets.token_hex(4))
-        schedule = Schedule(log=identifier, series=source.series)
+        schedule = Schedule(
+            log=identifier, series=source.series, running_time=_stored_running_time(source, now)
+        )
         for task, target in self._targets().items():
             states = (each.all_tasks.get(task) for each in (source, known) if each)
             state = next(
@@ -106,6 +118,11 @@ class BackupScheduler:
             schedule = schedule.with_task(task, self._as_on_disk(task, state, source))
         self._last_seen = schedule
         return schedule
+
+    def running_time(self, schedule: Schedule, now: datetime) -> RunningTime:
+        """Return the running time at *now*, given the stored *schedule*."""
+        elapsed = timedelta(seconds=self._uptime() - self._counted_until)
+        return _stored_running_time(schedule, now).advanced(now, elapsed)
 
     def read_latest(self, schedule: Schedule) -> BackupMarker | None:
         """Return the marker of the latest backup, if that backup belongs to this schedule and still exists."""
@@ -129,8 +146,10 @@ class BackupScheduler:
         return read_backup_marker(path)
 
     async def run_due_tasks(self) -> None:
-        """Run the tasks that are due, unless another process is running one. The status reports a missing mount."""
-        with suppress(BackupRunningError, MountMissingError):
+        """Run the tasks that are due, unless another process is running one. The status reports an unusable folder."""
+        with suppress(BackupRunningError, WrongFolderError, FolderSilentError):
+            self.require_folder()
+            self._keep_running_time()
             for task in self._targets():
                 if not await self._is_due(task):
                     continue
@@ -148,22 +167,29 @@ class BackupScheduler:
         """
         Run one of the schedule's tasks, record the result, and return the failure if any.
 
-        Raises :class:`BackupRunningError` or :class:`MountMissingError`.
+        Raises ``BackupRunningError``, ``WrongFolderError`` or ``FolderSilentError``.
         """
-        self._check_mount()
+        self.require_folder()
         began = self._now()
+        cpu_before = self._cpu_time()
         with ExitStack() as stack:
             try:
                 lock = stack.enter_context(self._folder.lock())
-                schedule = self._require_schedule()
+                schedule = self._count_running_time(self._require_schedule())
                 self._save_before_task(schedule)
                 saved, contents = await self._run_task(task, schedule, lock)
-            except (TaskFailedError, OSError) as error:
+            except (TaskFailedError, FolderSilentError, OSError) as error:
                 return self._record_failure(task, error)
-            state = schedule.all_tasks[task].succeeded(saved, contents, began, self._now())
+            used = self._cpu_time() - cpu_before
+            state = schedule.all_tasks[task].succeeded(saved, contents, began, self._now(), used)
             with suppress(OSError):
                 self._save(schedule.after_success(task, state))
         return None
+
+    def require_folder(self) -> None:
+        """Raise ``WrongFolderError`` or ``FolderSilentError`` unless the tasks, if any, can use the backup folder."""
+        if self._targets():
+            require_folder(self.settings.home, self._folder.path)
 
     @property
     def _folder(self) -> BackupFolder:
@@ -185,9 +211,39 @@ class BackupScheduler:
                 targets["extra-bucket"] = str(address)
         return targets
 
-    def _check_mount(self) -> None:
+    def _check_folder(self) -> None:
         if self._targets():
-            check_mount(self.settings.home, self._folder.path)
+            check_folder(self.settings.home, self._folder.path)
+
+    def _keep_running_time(self) -> None:
+        """Store the running time now and then, and at once if the clock has jumped or a hold has ended."""
+        now = self._now()
+        if not self._targets() or (schedule := self.schedule(now)) is None:
+            return
+        stored = _stored_running_time(schedule, now)
+        has_same_hold = self.running_time(schedule, now).held_until == stored.held_until
+        if has_same_hold and abs(now - stored.seen) < SAVE_INTERVAL:
+            return
+        # The next task reports a folder that cannot be written.
+        with suppress(OSError, BackupRunningError), self._folder.lock():
+            self._save(self._count_running_time(self._require_schedule()))
+
+    def _count_running_time(self, schedule: Schedule) -> Schedule:
+        """Return *schedule* with the running time until now. The caller must save it."""
+        names = self._folder.names()
+        if (vault := self.settings.vault_backup_dir) is not None:
+            with suppress(OSError, FolderSilentError):
+                names += reach(vault, BackupFolder(vault).names)
+        now = self._now()
+        uptime = self._uptime()
+        elapsed = timedelta(seconds=uptime - self._counted_until)
+        self._counted_until = uptime
+        running_time = _stored_running_time(schedule, now).advanced(now, elapsed, names)
+        return schedule.model_copy(update={"running_time": running_time})
+
+    def _expiry_time(self, schedule: Schedule) -> ExpiryTime:
+        now = self._now()
+        return _stored_running_time(schedule, now).expiry_time(now)
 
     def _as_on_disk(self, task: AnyTask, state: TaskState, schedule: Schedule) -> TaskState:
         """Correct a state by the markers: a backup may have been deleted, or found damaged by a later check."""
@@ -225,7 +281,7 @@ class BackupScheduler:
         """Run a task and return the time and the contents of the backup that it stored."""
         name = BackupName(self._now().replace(microsecond=0), schedule.series)
         if task == "vault":
-            await self._back_up_vault(name, lock)
+            await self._back_up_vault(name, schedule, lock)
             return name.made, None
         if task == "bucket":
             return await self._upload(schedule.tasks["backup"], schedule.series, task, lock)
@@ -242,14 +298,14 @@ class BackupScheduler:
         await self.runner.run((task, str(BackupName(source.saved, series))), lock, None)
         return source.saved, source.contents
 
-    async def _back_up_vault(self, name: BackupName, lock: int) -> None:
+    async def _back_up_vault(self, name: BackupName, schedule: Schedule, lock: int) -> None:
         folder = BackupFolder(self.settings.vault_backup_dir or self._folder.path)
-        folder.create()
+        reach(folder.path, folder.create)
         try:
             await self.runner.run(("vault", str(name)), lock, folder)
         finally:
-            expired = select_expired_vault_backups(folder.names(), self._now())
-            await asyncio.to_thread(folder.delete, name.series, expired)
+            expired = self._expiry_time(schedule).select_older_than(folder.names(), VAULT_AGE)
+            folder.delete(name.series, expired)
 
     async def _back_up_log(
         self, task: AnyTask, name: BackupName, schedule: Schedule, lock: int
@@ -257,7 +313,7 @@ class BackupScheduler:
         folder = self._folder
         if task == "backup":
             # Rotating first frees space, and expires old backups even while new ones fail.
-            await self._delete_expired(_name_if_good(self.read_latest(schedule)))
+            self._delete_expired(schedule, _name_if_good(self.read_latest(schedule)))
         arguments: tuple[str, ...] = (task, str(name))
         # Even a backup that failed a later check may hold the last intact copy of an evidence file.
         if previous := self.read_latest_extra(schedule) or self.read_latest(schedule):
@@ -266,11 +322,11 @@ class BackupScheduler:
         await self.runner.run(arguments, lock, folder)
         self._grown_at = None
         if task == "backup":
-            await self._delete_expired(name)
+            self._delete_expired(schedule, name)
         try:
             manifest = folder.read_manifest(name)
             history = History.of_backup(folder.path / str(name), manifest)
-            await asyncio.to_thread(self._delete_superseded, name, history)
+            self._delete_superseded(name, history)
         except (ArchiveFaultError, ArchiveUnreadableError) as error:
             raise TaskFailedError(str(error)) from None
         if live is None:
@@ -278,11 +334,12 @@ class BackupScheduler:
         # The manifest's own counts leave out damaged files and dry runs, which would then look new for ever.
         return Contents(end=LogEnd.of_backup(manifest), waiting=live.waiting, files=live.files)
 
-    async def _delete_expired(self, last_good: BackupName | None) -> None:
+    def _delete_expired(self, schedule: Schedule, last_good: BackupName | None) -> None:
         if last_good is not None:
             folder = self._folder
-            expired = select_expired(folder, self.settings.retention, last_good, self._now())
-            await asyncio.to_thread(folder.delete, last_good.series, expired)
+            when = self._expiry_time(schedule)
+            expired = select_expired(folder, self.settings.retention, last_good, when)
+            folder.delete(last_good.series, expired)
 
     def _delete_superseded(self, new: BackupName, history: History) -> None:
         folder = self._folder
@@ -292,7 +349,7 @@ class BackupScheduler:
         if not can_share:
             # Each backup then takes the space of all evidence again.
             kept = 1
-        folder.delete(new.series, select_superseded(folder, new, history, kept))
+        folder.delete(new.series, select_superseded(folder, new, history, self._now(), kept))
 
     def _record_failure(self, task: AnyTask, error: Exception) -> Failure:
         schedule = self._require_schedule()
@@ -309,7 +366,7 @@ class BackupScheduler:
 
     def _save(self, schedule: Schedule) -> None:
         """Store the schedule. If that fails, the copy in memory is used, so that the failure is still reported."""
-        self._check_mount()
+        self._check_folder()
         self._last_seen = schedule
         self._is_unsaved = True
         write_record(self._folder.path / SCHEDULE_FILE, schedule)
@@ -327,8 +384,16 @@ class BackupScheduler:
 
     def _require_schedule(self) -> Schedule:
         if (schedule := self.schedule(self._now())) is None:
-            raise FileNotFoundError(self.settings.home / GENESIS_RECORD)
+            raise FileNotFoundError(self.settings.home / RECORD)
         return schedule
+
+
+def _stored_running_time(schedule: Schedule, now: datetime) -> RunningTime:
+    if schedule.running_time is not None:
+        return schedule.running_time
+    # Without a record, the clock was last read for the latest backup.
+    saved = (state.saved for state in schedule.all_tasks.values() if state.saved is not None)
+    return RunningTime(seen=max(saved, default=now))
 
 
 def _name_if_good(marker: BackupMarker | None) -> BackupName | None:

@@ -8,6 +8,7 @@ from typing import Annotated, Final, Self
 
 from pydantic import ByteSize, Field, SecretStr
 
+from services.tools.backup.reaching import QUICK_SECONDS, real_path
 from services.tools.backup.retention import Retention
 from thidua._language import both, concat
 from thidua.errors import SettingsError
@@ -75,7 +76,8 @@ class BackupScheduleSettings(Settings):
         """Return the settings; raise ``SettingsError`` if the bucket's URL is invalid or the folders overlap."""
         _ = self.bucket_address
         if self.backup_dir and self.vault_backup_dir:
-            log, vault = self.backup_dir.resolve(), self.vault_backup_dir.resolve()
+            log = real_path(self.backup_dir, QUICK_SECONDS)
+            vault = real_path(self.vault_backup_dir, QUICK_SECONDS)
             if log.is_relative_to(vault) or vault.is_relative_to(log):
                 raise SettingsError(
                     "THIDUA_VAULT_BACKUP_DIR",

@@ -7,15 +7,16 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal, TypeVar, get_args
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, ValidationError
 
 from services.tools.backup.history import LogEnd
+from services.tools.caretaker.running_time import RunningTime
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-SCHEDULE_FILE: Final = "schedule.json"
 COPIES_FILE: Final = "copies.json"
 EVIDENCE_FILE: Final = "evidence.json"
+BUCKET_FILE: Final = "bucket.json"
 WORK_FOLDER: Final = ".work"
 """The subfolder for everything unfinished. It is deleted before and after each task."""
 UNVERIFIED_FOLDER: Final = "unverified"
@@ -54,7 +55,7 @@ class TaskState(_Record):
     The progress of a task that has written to ``target`` from the time ``since``.
 
     ``saved`` is the time of the newest data that the task has stored there, and ``contents`` describes that data
-    if it is known. The last successful run took ``seconds`` and finished at ``ended``.
+    if it is known. The last successful run took ``seconds``, used ``cpu_seconds`` and finished at ``ended``.
     """
 
     target: str
@@ -63,10 +64,16 @@ class TaskState(_Record):
     failure: Failure | None = None
     contents: Contents | None = None
     seconds: float = 0
+    cpu_seconds: float = 0
     ended: AwareDatetime | None = None
 
     def succeeded(
-        self, saved: datetime, contents: Contents | None, began: datetime, ended: datetime
+        self,
+        saved: datetime,
+        contents: Contents | None,
+        began: datetime,
+        ended: datetime,
+        cpu_seconds: float,
     ) -> TaskState:
         """Return the state after a successful run."""
         return TaskState(
@@ -75,6 +82,7 @@ class TaskState(_Record):
             saved=saved,
             contents=contents,
             seconds=max(0.0, (ended - began).total_seconds()),
+            cpu_seconds=cpu_seconds,
             ended=ended,
         )
 
@@ -87,6 +95,8 @@ class Schedule(_Record):
     tasks: dict[Task, TaskState] = {}
     extra_tasks: dict[ExtraTask, TaskState] = {}
     """Apart from ``tasks``, because release 0.11.0 would discard the file, and its series, for an unknown task."""
+    running_time: RunningTime | None = None
+    """``None`` in the file of a release before 0.13.0."""
 
     @property
     def all_tasks(self) -> dict[AnyTask, TaskState]:
@@ -160,18 +170,25 @@ class EvidenceGaps(_Record):
     recovered: tuple[str, ...] = ()
 
 
-R = TypeVar("R", Schedule, Copies, EvidenceGaps)
+class BucketRotation(_Record):
+    """The reason why the bucket's old backups of the log ``log`` could not be deleted, if any."""
+
+    log: str
+    failure: str | None = None
+
+
+R = TypeVar("R", Schedule, Copies, EvidenceGaps, BucketRotation)
 
 
 def read_record(kind: type[R], path: Path, log: str) -> R | None:
-    """Read a record, or return ``None`` if it is missing, invalid or about another log."""
+    """Read a record, or return ``None`` if it is missing, invalid or about another log. Other read errors propagate."""
     try:
         record = kind.model_validate_json(path.read_bytes())
-    except (OSError, ValidationError):
+    except (FileNotFoundError, NotADirectoryError, ValidationError):
         return None
     return record if record.log == log else None
 
 
-def write_record(path: Path, record: Schedule | Copies | EvidenceGaps) -> None:
+def write_record(path: Path, record: Schedule | Copies | EvidenceGaps | BucketRotation) -> None:
     """Replace a record atomically."""
     write_whole(path, record.model_dump_json(indent=1).encode())

@@ -3,85 +3,194 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING
+from datetime import timedelta
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Final, TypeVar
 
-from services.tools.caretaker.backup_rules import assess_backups
+from services.tools.backup.destination import WrongFolderError, is_confirmed
+from services.tools.backup.reaching import QUICK_SECONDS, FolderSilentError, reach
+from services.tools.caretaker.backup_folder import BackupFolder
+from services.tools.caretaker.backup_rules import assess_backups, warn_of_retention
 from services.tools.caretaker.backup_state import (
+    BUCKET_FILE,
     COPIES_FILE,
     EVIDENCE_FILE,
+    BucketRotation,
     Copies,
     EvidenceGaps,
     read_record,
 )
 from services.tools.caretaker.extra_rules import last_duration, pause_after_backup
-from services.tools.caretaker.off_machine import MountMissingError, is_confirmed
-from services.tools.caretaker.uncopied import last_copied_position
+from services.tools.caretaker.uncopied import last_copied_position, last_copy_time
 from services.tools.operations.health.backup_report import (
     STATE_UNKNOWN,
     BackupReport,
     ExtraBackups,
     Uncopied,
 )
+from services.tools.operations.provisioning.key_digests import key_digests
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat, message_of
-from thidua.clock import format_ms
+from thidua.clock import format_ms, parse_instant
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from datetime import datetime
 
     from services.tools.caretaker.backup_scheduler import BackupScheduler
     from services.tools.caretaker.backup_state import Schedule
     from services.tools.caretaker.live_log import LiveContents
 
+LONGEST_ONLY_HERE: Final = timedelta(hours=1)
+"""How long an entry may wait for an extra backup that should leave the machine."""
+T = TypeVar("T")
 
-def report_backups(scheduler: BackupScheduler, now: datetime) -> BackupReport:
-    """Return the state of the backups. The report is empty until the log has been initialised."""
+
+class BackupStatus:
+    """The state of a scheduler's backups, with the latest measurement of the entries that exist only here."""
+
+    def __init__(self, scheduler: BackupScheduler) -> None:
+        self.scheduler = scheduler
+        self.uncopied: Uncopied | None = None
+        self._all_copied_at: datetime | None = None
+
+    async def measure(self, now: datetime) -> None:
+        """Measure what needs the stores, which :meth:`report` cannot wait for."""
+        self.uncopied = await measure_uncopied(self.scheduler, now)
+        if self.uncopied is not None and self.uncopied.since is None:
+            self._all_copied_at = now
+
+    def report(self, now: datetime) -> BackupReport:
+        """Return the state of the backups."""
+        waiting_since = None
+        if (uncopied := self.uncopied) is not None and uncopied.since is not None:
+            waiting_since = parse_instant(uncopied.since)
+            # A sandbox's entries can have arrival times long before they were written.
+            if self._all_copied_at is not None and self._all_copied_at <= now:
+                waiting_since = max(waiting_since, self._all_copied_at)
+        return report_backups(self.scheduler, now, waiting_since)
+
+
+def report_backups(
+    scheduler: BackupScheduler, now: datetime, waiting_since: datetime | None = None
+) -> BackupReport:
+    """
+    Return the state of the backups. The report is empty until the log has been initialised.
+
+    *waiting_since* is the time of the first entry that exists only on this machine.
+    """
     try:
-        schedule = scheduler.schedule(now)
-    except MountMissingError as error:
+        return read_folder(scheduler, partial(_read_report, scheduler, now, waiting_since))
+    except (WrongFolderError, FolderSilentError) as error:
         return BackupReport(problems={STATE_UNKNOWN: message_of(error)})
     except OSError as error:
         message = both("không đọc được trạng thái sao lưu", "cannot read the state of the backups")
         return BackupReport(problems={STATE_UNKNOWN: concat(message, ": ", error)})
-    if schedule is None:
+
+
+def read_folder(scheduler: BackupScheduler, read: Callable[[], T]) -> T:
+    """Return the result of *read*; raise ``FolderSilentError`` unless the backup folder answers in time for a status."""
+    if (folder := scheduler.settings.backup_dir) is None:
+        return read()
+    return reach(folder, read, QUICK_SECONDS)
+
+
+def _read_report(
+    scheduler: BackupScheduler, now: datetime, waiting_since: datetime | None
+) -> BackupReport:
+    if (schedule := scheduler.schedule(now)) is None:
         return BackupReport()
     settings = scheduler.settings
     folder = settings.backup_dir
     gaps = None
     if folder is not None:
         gaps = read_record(EvidenceGaps, folder / EVIDENCE_FILE, schedule.log)
+    installation = Installation.from_environment(scheduler.runner.environment)
+    is_folder_elsewhere = is_confirmed(settings.home)
     report = assess_backups(
         schedule,
         scheduler.read_latest(schedule),
         _read_copies(scheduler, schedule),
-        settings.key_digests,
+        _read_key_digests(scheduler, installation),
         settings.interval,
         now,
         gaps,
         folder=folder,
-        is_folder_elsewhere=is_confirmed(settings.home),
-        installation=Installation.from_environment(scheduler.runner.environment),
+        is_folder_elsewhere=is_folder_elsewhere,
+        installation=installation,
     )
+    problems = dict(report.problems)
+    last_copy = last_copy_time(schedule, now, is_folder_elsewhere=is_folder_elsewhere)
+    if waiting_since and last_copy and now - max(waiting_since, last_copy) >= LONGEST_ONLY_HERE:
+        problems["only-here"] = both(
+            "có mục chỉ nằm ở máy này đã hơn một giờ, vì bản sao lưu bổ sung không ra được khỏi máy",
+            "entries have been only on this machine for over an hour, because no extra backup has left it",
+        )
+    changes = {
+        "problems": problems,
+        "warnings": report.warnings | _read_retention_warnings(scheduler, schedule, now),
+        "extra": _read_extra_backups(scheduler, schedule),
+    }
+    return report.model_copy(update=changes)
+
+
+def _read_key_digests(scheduler: BackupScheduler, installation: Installation) -> str:
+    """Return the present digests, because a secret may have been changed and copied since this process started."""
+    if installation.data is not None:
+        return key_digests(scheduler.settings.home)
+    if file := scheduler.runner.environment.get("THIDUA_KEY_DIGESTS_FILE"):
+        return Path(file).read_text(encoding="utf-8")
+    return scheduler.settings.key_digests
+
+
+def _read_retention_warnings(
+    scheduler: BackupScheduler, schedule: Schedule, now: datetime
+) -> dict[str, str]:
+    if not schedule.tasks:
+        return {}
+    folder = scheduler.settings.require_backup_dir()
+    own = (name for name in BackupFolder(folder).names() if name.series == schedule.series)
+    rotation = None
+    if "bucket" in schedule.tasks:
+        rotation = read_record(BucketRotation, folder / BUCKET_FILE, schedule.log)
+    return warn_of_retention(
+        scheduler.running_time(schedule, now).remaining_hold,
+        [name for name in own if name.is_future(now)],
+        None if rotation is None else rotation.failure,
+    )
+
+
+def _read_extra_backups(scheduler: BackupScheduler, schedule: Schedule) -> ExtraBackups | None:
     if not schedule.extra_tasks:
-        return report
+        return None
     latest = None
     if marker := scheduler.read_latest_extra(schedule):
         latest = marker.folder
-    extra = ExtraBackups(
+    return ExtraBackups(
         latest=latest,
-        delay_seconds=round(settings.backup_extra_minutes * 60),
+        delay_seconds=round(scheduler.settings.backup_extra_minutes * 60),
         duration_seconds=round(last_duration(schedule).total_seconds()),
         pause_seconds=round(pause_after_backup(schedule).total_seconds()),
     )
-    return report.model_copy(update={"extra": extra})
 
 
 async def measure_uncopied(scheduler: BackupScheduler, now: datetime) -> Uncopied | None:
     """Return the entries that exist only on this machine at this moment, or ``None`` if that cannot be known."""
     if (live := await scheduler.live_log.read_contents()) is None:
         return None
-    copied = await asyncio.to_thread(_read_copied_position, scheduler, live, now)
+    try:
+        read = partial(_read_copied_position, scheduler, live, now)
+        copied = await asyncio.to_thread(read_folder, scheduler, read)
+    except (
+        WrongFolderError,
+        FolderSilentError,
+        OSError,
+        ArchiveFaultError,
+        ArchiveUnreadableError,
+    ):
+        return None
     if copied is None:
         return None
     if copied == live.history.position:
@@ -94,17 +203,14 @@ async def measure_uncopied(scheduler: BackupScheduler, now: datetime) -> Uncopie
 def _read_copied_position(
     scheduler: BackupScheduler, live: LiveContents, now: datetime
 ) -> int | None:
-    try:
-        if (schedule := scheduler.schedule(now)) is None:
-            return None
-        return last_copied_position(
-            live,
-            schedule,
-            _read_copies(scheduler, schedule),
-            is_folder_elsewhere=is_confirmed(scheduler.settings.home),
-        )
-    except (MountMissingError, OSError, ArchiveFaultError, ArchiveUnreadableError):
+    if (schedule := scheduler.schedule(now)) is None:
         return None
+    return last_copied_position(
+        live,
+        schedule,
+        _read_copies(scheduler, schedule),
+        is_folder_elsewhere=is_confirmed(scheduler.settings.home),
+    )
 
 
 def _read_copies(scheduler: BackupScheduler, schedule: Schedule) -> Copies:

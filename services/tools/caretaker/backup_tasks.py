@@ -8,6 +8,7 @@ import shutil
 import sys
 import traceback
 from contextlib import closing, suppress
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -19,6 +20,8 @@ from services.tools.backup.atomic_folder import DiskUse, TargetExistsError, has_
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.commands import BackupSettings, allow_trimming, write_backup
+from services.tools.backup.continuation import check_continuation, describe_replay
+from services.tools.backup.destination import SCHEDULE_FILE, check_folder, log_identifier
 from services.tools.backup.evidence_copy import CONTENTS, FROM_PREVIOUS, NOT_FOUND, noted_files
 from services.tools.backup.history import History
 from services.tools.backup.manifest import read_manifest
@@ -29,23 +32,27 @@ from services.tools.backup.marker import (
     record_extra_backup,
     record_verification,
 )
-from services.tools.backup.retention import BackupName
+from services.tools.backup.replayed import read_replayed, write_replayed
+from services.tools.backup.retention import BackupName, ExpiryTime
 from services.tools.backup.rotation import select_expired, select_superseded
 from services.tools.caretaker.backup_folder import BackupFolder
-from services.tools.caretaker.backup_scheduler import log_identifier
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_state import (
+    BUCKET_FILE,
     EVIDENCE_FILE,
     UNVERIFIED_FOLDER,
     WORK_FOLDER,
+    BucketRotation,
     EvidenceGaps,
+    Schedule,
     read_record,
     write_record,
 )
-from services.tools.caretaker.off_machine import check_mount
 from services.tools.operations.doctor import redact_secrets
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
+from services.tools.operations.health.backup_marker import FILE as MARKER_FILE
+from services.tools.operations.health.backup_marker import read_marker
 from services.tools.operations.log.log_commands import (
     VERIFICATION_ERRORS,
     exit_on_error,
@@ -56,6 +63,7 @@ from thidua._language import both, concat
 from thidua.cli._terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
+from thidua.service._bucket import BucketUnavailableError
 from thidua.service.garbage_collection import collect_seldom
 from thidua.tlog.writing import sync_folders
 
@@ -64,6 +72,8 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.tools.backup.manifest import Manifest
+    from services.tools.backup.replayed import Replayed
+    from thidua.tlog.policy import Policy
 
 NICENESS: Final = 15
 """This leaves a backup about a thirtieth of a core that a service wants too."""
@@ -80,79 +90,148 @@ class VaultMissingError(StopError):
         )
 
 
+@dataclass(frozen=True, slots=True)
+class _Draft:
+    """A backup in the work folder, and the policy against which to check it."""
+
+    path: Path
+    manifest: Manifest
+    sha256: str
+    policy: Policy
+
+
 def back_up_log(settings: BackupScheduleSettings, name: BackupName, previous: str | None) -> None:
     """Make a regular backup that shares unchanged files with the *previous* one, and allow the log to be trimmed."""
     folder = settings.require_backup_dir()
     target = folder / str(name)
     disk_use = DiskUse(folder / previous if previous else None, settings.backup_reserve)
-    draft, manifest, sha256 = _write_verified_draft(settings, name, disk_use)
-    _move(draft, target)
-    _record_gaps(settings, manifest)
-    record_backup(target, manifest, sha256)
-    _record_success(target)
+    draft, replayed = _write_replayed_draft(settings, name, disk_use)
+    check_folder(settings.home, folder)
+    _move(draft.path, target)
+    _record_gaps(settings, draft.manifest)
+    record_backup(target, draft.manifest, draft.sha256)
+    _record_replay(target, replayed)
     # The backup is complete without this. Trimming then waits for the next one.
     with suppress(RedisError, OSError, RetryError):
-        asyncio.run(allow_trimming(BackupSettings.with_overrides(origin="unknown"), manifest))
+        asyncio.run(allow_trimming(BackupSettings.with_overrides(origin="unknown"), draft.manifest))
 
 
 def back_up_change(settings: BackupScheduleSettings, name: BackupName, previous: str) -> None:
-    """Make an extra backup, which does not read the evidence that it shares with the *previous* one."""
+    """
+    Make an extra backup, which does not read the evidence that it shares with the *previous* one.
+
+    If it continues the last replayed backup, only what is new is checked. Otherwise it is verified in full.
+    """
     folder = settings.require_backup_dir()
     target = folder / str(name)
-    disk_use = _plan_extra_backup(folder, folder / previous, settings.backup_reserve)
-    draft, manifest, sha256 = _write_verified_draft(settings, name, disk_use)
+    is_damage_known = _is_damage_known(folder, folder / previous)
+    disk_use = _plan_extra_backup(folder / previous, settings.backup_reserve, is_damage_known)
+    draft = None
+    replayed = None
+    if not is_damage_known and (base := read_replayed(folder)):
+        draft = _write_continuation(settings, name, disk_use, base)
+    if draft is None:
+        draft, replayed = _write_replayed_draft(settings, name, disk_use)
+    check_folder(settings.home, folder)
     if target.exists():
         raise TargetExistsError(target)
     # Before the backup has its name, so that no interruption can make it pass for a regular one.
-    record_extra_backup(target, manifest, sha256)
-    _move(draft, target)
+    record_extra_backup(target, draft.manifest, draft.sha256)
+    _move(draft.path, target)
     earlier = read_record(EvidenceGaps, folder / EVIDENCE_FILE, log_identifier(settings.home) or "")
     # A damaged file in the store has not been read, so it is not known to be repaired.
-    _record_gaps(settings, manifest, earlier.recovered if earlier else ())
-    _record_success(target)
+    _record_gaps(settings, draft.manifest, earlier.recovered if earlier else ())
+    if replayed is not None:
+        _record_replay(target, replayed)
 
 
-def _plan_extra_backup(folder: Path, previous: Path, reserve: int) -> DiskUse:
+def _is_damage_known(folder: Path, previous: Path) -> bool:
+    """Return whether a check has failed on a backup whose files the next one might share."""
+    others = (folder / str(name) for name in BackupFolder(folder).extra_names())
+    markers = [read_marker(folder / MARKER_FILE), *map(read_backup_marker, (previous, *others))]
+    return any(marker is not None and marker.proof == "fails" for marker in markers)
+
+
+def _plan_extra_backup(previous: Path, reserve: int, is_damage_known: bool) -> DiskUse:
     manifest = read_manifest(previous)
-    if not has_hard_links(folder / WORK_FOLDER):
+    if not has_hard_links(previous.parent / WORK_FOLDER):
         # The next regular backup needs as much space again, and must not fail because of this one.
         return DiskUse(previous, reserve + manifest.total_bytes)
-    others = (folder / str(name) for name in BackupFolder(folder).extra_names())
-    markers = [read_backup_marker(backup) for backup in (previous, *others)]
-    if any(marker is not None and marker.proof == "fails" for marker in markers):
+    if is_damage_known:
         return DiskUse(previous, reserve)
     trusted = {file.path: file for file in manifest.files if file.path.startswith(CONTENTS)}
     return DiskUse(previous, reserve, trusted)
 
 
-def _write_verified_draft(
+def _write_continuation(
+    settings: BackupScheduleSettings, name: BackupName, disk_use: DiskUse, base: Replayed
+) -> _Draft | None:
+    """Write and check a backup that continues *base*, or return ``None`` on any doubt, which a replay must settle."""
+    if disk_use.previous is not None and has_hard_links(disk_use.previous.parent / WORK_FOLDER):
+        shared = set(base.tiles).intersection(read_manifest(disk_use.previous).files)
+        tiles = {file.path: file for file in shared}
+        disk_use = replace(disk_use, trusted={**disk_use.trusted, **tiles})
+    try:
+        draft = _write_draft(settings, name, disk_use, base)
+        check_continuation(draft.path, draft.policy, base, unread=disk_use.trusted)
+    except VERIFICATION_ERRORS:
+        shutil.rmtree(_draft_path(settings, name), ignore_errors=True)
+        return None
+    return draft
+
+
+def _write_replayed_draft(
     settings: BackupScheduleSettings, name: BackupName, disk_use: DiskUse
-) -> tuple[Path, Manifest, str]:
-    """Write and verify a backup in the work folder; return its path, its manifest and the manifest's SHA-256."""
-    folder = settings.require_backup_dir()
+) -> tuple[_Draft, Replayed]:
+    """Write a backup and verify it in full. One that fails is set aside."""
+    draft = _write_draft(settings, name, disk_use)
+    try:
+        verified = verify_backup(
+            draft.path, draft.policy, allow_noted_gaps=True, unread=disk_use.trusted
+        )
+    except VERIFICATION_ERRORS:
+        unverified = settings.require_backup_dir() / UNVERIFIED_FOLDER
+        shutil.rmtree(unverified, ignore_errors=True)
+        draft.path.rename(unverified)
+        raise
+    return draft, describe_replay(str(name), verified)
+
+
+def _write_draft(
+    settings: BackupScheduleSettings,
+    name: BackupName,
+    disk_use: DiskUse,
+    base: Replayed | None = None,
+) -> _Draft:
     home = settings.home
-    draft = folder / WORK_FOLDER / str(name)
+    path = _draft_path(settings, name)
     sources = BackupSettings.with_overrides(origin="unknown")
     # The oldest genesis records lack the archive's public key, and this process may not read the private one.
     policy_file = None if GenesisRecord.read(home).archive_vkey else home / POLICY_FILE
     policy = load_trust_policy(policy_file, home, sources.archive_dir)
     files = tuple(_configuration_files(settings))
-    engine = sources.open_database()
+    engine = sources.open_database() if base is None else None
     try:
         manifest, sha256 = asyncio.run(
-            write_backup(sources, policy, draft, engine, files, disk_use, fills_evidence_gaps=True)
+            write_backup(
+                sources,
+                policy,
+                path,
+                engine,
+                files,
+                disk_use,
+                fills_evidence_gaps=True,
+                replayed=base,
+            )
         )
     finally:
         if engine is not None:
             engine.dispose()
-    try:
-        verify_backup(draft, policy, allow_noted_gaps=True, unread=disk_use.trusted)
-    except VERIFICATION_ERRORS:
-        shutil.rmtree(folder / UNVERIFIED_FOLDER, ignore_errors=True)
-        draft.rename(folder / UNVERIFIED_FOLDER)
-        raise
-    check_mount(home, folder)
-    return draft, manifest, sha256
+    return _Draft(path, manifest, sha256, policy)
+
+
+def _draft_path(settings: BackupScheduleSettings, name: BackupName) -> Path:
+    return settings.require_backup_dir() / WORK_FOLDER / str(name)
 
 
 def _record_gaps(
@@ -167,20 +246,45 @@ def _record_gaps(
     write_record(settings.require_backup_dir() / EVIDENCE_FILE, gaps)
 
 
-def _record_success(target: Path) -> None:
+def _record_replay(target: Path, replayed: Replayed) -> None:
     record_verification(target, "whole", WallClock().now())
+    write_replayed(target.parent, replayed)
     shutil.rmtree(target.parent / UNVERIFIED_FOLDER, ignore_errors=True)
 
 
 def copy_to_bucket(settings: BackupScheduleSettings, name: BackupName, now: datetime) -> None:
-    """Upload a backup, and then delete from the bucket what it replaces and, after a regular one, what has expired."""
-    folder = settings.require_backup_dir() / str(name)
+    """
+    Upload a backup, and then delete from the bucket what it replaces and, after a regular one, what has expired.
+
+    A failed deletion is only recorded, because the bucket has the backup.
+    """
+    folder = settings.require_backup_dir()
+    backup = folder / str(name)
+    identifier = log_identifier(settings.home) or ""
     with closing(BackupBucket(settings.require_bucket_address())) as bucket:
-        bucket.upload(folder, name)
-        doomed = select_superseded(bucket, name, History.of_backup(folder, read_manifest(folder)))
-        if not extra_marker_path(folder).exists():
-            doomed += select_expired(bucket, settings.retention, name, now)
-        bucket.delete(name.series, doomed)
+        bucket.upload(backup, name)
+        history = History.of_backup(backup, read_manifest(backup))
+        superseded = select_superseded(bucket, name, history, now)
+        try:
+            if extra_marker_path(backup).exists():
+                # The first refusal ends this, because a bucket that locks an object also locks the younger ones.
+                for extra in superseded:
+                    bucket.delete_extra(extra)
+                return
+            time = _read_expiry_time(folder, identifier, now)
+            expired = select_expired(bucket, settings.retention, name, time)
+            bucket.delete(name.series, {*superseded, *expired}, folder)
+            failure = None
+        except BucketUnavailableError as error:
+            failure = str(error.reason)
+    write_record(folder / BUCKET_FILE, BucketRotation(log=identifier, failure=failure))
+
+
+def _read_expiry_time(folder: Path, identifier: str, now: datetime) -> ExpiryTime:
+    schedule = read_record(Schedule, folder / SCHEDULE_FILE, identifier)
+    if schedule is None or schedule.running_time is None:
+        return ExpiryTime(now, is_held=True)
+    return schedule.running_time.expiry_time(now)
 
 
 def back_up_vault(url: str, folder: Path, name: BackupName) -> None:

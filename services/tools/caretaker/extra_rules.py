@@ -14,17 +14,15 @@ if TYPE_CHECKING:
     from services.tools.caretaker.live_log import LiveContents
 
 PAUSE_RATIO: Final = 5
-"""The ratio of the pause to the duration before it, which keeps the extra backups below a fifth of a core."""
+"""The ratio of the pause to the CPU time before it, which keeps the extra backups below a fifth of a core."""
 
 
 def newest_backup(schedule: Schedule) -> TaskState:
-    """Return the state of the task that made the newest backup in the folder."""
-    regular = schedule.tasks["backup"]
+    """Return the state of the task that made the newest backup in the folder, whatever the dates say."""
     extra = schedule.extra_tasks.get("extra-backup")
+    # A regular backup clears the state of the extra ones.
     if extra is None or extra.saved is None:
-        return regular
-    if regular.saved is not None and regular.saved > extra.saved:
-        return regular
+        return schedule.tasks["backup"]
     return extra
 
 
@@ -45,7 +43,9 @@ def last_duration(schedule: Schedule) -> timedelta:
 
 
 def pause_after_backup(schedule: Schedule) -> timedelta:
-    return PAUSE_RATIO * last_duration(schedule)
+    """Return the pause after the last extra backup. The time for which it gave way to others or waited does not count."""
+    cpu_seconds = sum(state.cpu_seconds for state in schedule.extra_tasks.values())
+    return PAUSE_RATIO * timedelta(seconds=cpu_seconds)
 
 
 def is_extra_backup_due(

@@ -2,24 +2,32 @@
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from services.tools.caretaker.backup_folder import BackupFolder
+from services.tools.backup.destination import check_owner, is_confirmed
+from services.tools.backup.mounts import Mount, find_mount
+from services.tools.backup.reaching import reach
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.folder_trial import try_folder
 from services.tools.caretaker.off_machine import (
     check_other_disk,
     confirm_mount,
-    is_confirmed,
     withdraw_confirmation,
 )
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.log.log_commands import HOME, Home, exit_on_error
-from services.tools.operations.suggestions import PLACE_WORDINGS
-from thidua._language import both, labelled
+from services.tools.operations.suggestions import PLACE_WORDINGS, operator_command
+from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo
+from thidua.cli.answers import note
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+TRIAL_SECONDS: Final = 60.0
 
 
 def parse_place(place: str) -> str:
@@ -44,7 +52,7 @@ def parse_place(place: str) -> str:
     Ghi nhận thư mục sao lưu tự động nằm trên thiết bị khác.
 
     Khi đó mỗi bản sao lưu tự động được tính là đã ở ngoài máy. Nếu ổ chưa được gắn, hệ thống không sao lưu và sẽ
-    cảnh báo. Lệnh chỉ kiểm tra được rằng thư mục không cùng ổ đĩa với dữ liệu; còn lại là do bạn khai.
+    cảnh báo. Lệnh ghi thử hai bản sao lưu nhỏ, cho biết thư mục nằm trên ổ nào, và từ chối ổ đĩa chứa dữ liệu.
     """
 )
 def confirm_folder(
@@ -63,18 +71,59 @@ def confirm_folder(
     Record that the scheduled backups go to other hardware.
 
     Each then counts as a copy off the machine. While the mount is missing, backups fail and you are alerted. The
-    command checks only that the folder is not on the disk of the data; the rest is your statement.
+    command first tries two small backups, says which mount it found, and refuses the disk of the data.
     """
     place = parse_place(place)
     with exit_on_error():
         settings = BackupScheduleSettings.from_environment()
         folder = settings.require_backup_dir()
         GenesisRecord.read(home)
-        check_other_disk(folder, filter(None, (home, settings.archive_dir)))
-        BackupFolder(folder).create()
-        confirm_mount(home, folder, place)
+
+        def confirm() -> tuple[bool, Mount | None]:
+            can_share = _try_mount(settings, home)
+            confirm_mount(home, folder, place)
+            return can_share, find_mount(folder)
+
+        can_share, mount = reach(folder, confirm, TRIAL_SECONDS)
     echo(both("ĐÃ GHI NHẬN", "RECORDED"))
     echo(labelled(both("sao lưu", "backup"), 18, f"{folder}: {place}"))
+    found = "?" if mount is None else f"{mount.source} ({mount.kind})"
+    echo(labelled(both("ổ", "mount"), 18, found))
+    if mount is None or not mount.is_network_share:
+        withdraw = operator_command("backups withdraw-folder")
+        note(
+            both(
+                f"Lưu ý: ổ này không được nhận là ổ mạng, nên có thể mất cùng máy này. Nếu bạn định dùng NAS, hãy chạy {withdraw}, gắn NAS rồi ghi nhận lại.",
+                f"Warning: this is not recognised as a network share, so it may be lost with this machine. If you meant a NAS, run {withdraw}, mount the NAS, and confirm again.",
+            )
+        )
+    if not can_share:
+        note(
+            concat(
+                both("Lưu ý", "Warning"),
+                ": ",
+                both(
+                    "ổ này không có liên kết cứng, nên mỗi bản sao lưu chiếm đủ dung lượng.",
+                    "this mount has no hard links, so each backup takes its full size.",
+                ),
+            )
+        )
+
+
+def try_as_caretaker(home: Home = HOME) -> None:
+    """Try the backup folder without confirming it. Under Compose, the caretaker is another user than the operator."""
+    with exit_on_error():
+        settings = BackupScheduleSettings.from_environment()
+        reach(settings.require_backup_dir(), lambda: _try_mount(settings, home), TRIAL_SECONDS)
+
+
+def _try_mount(settings: BackupScheduleSettings, home: Path) -> bool:
+    """Raise an error unless the backup folder may be confirmed; return whether its backups can share files."""
+    folder = settings.require_backup_dir()
+    check_other_disk(folder, filter(None, (home, settings.archive_dir)))
+    can_share = try_folder(folder, settings.backup_reserve)
+    check_owner(home, folder)
+    return can_share
 
 
 @command_help("Thôi coi thư mục sao lưu tự động là ở trên thiết bị khác.")

@@ -7,15 +7,23 @@ The caretaker therefore stays small, survives a task that runs out of memory, an
 from __future__ import annotations
 
 import asyncio
+import hashlib
+import os
 import shutil
+import subprocess
 import sys
-from contextlib import ExitStack, suppress
+import time
+from contextlib import ExitStack
 from dataclasses import dataclass
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final
 
 import structlog
 
+from services.tools.backup.reaching import start_thread
 from thidua._language import both, concat
+from thidua._temporary import temporary_folder
 from thidua.cli._terminal import LANGUAGE_VARIABLE
 from thidua.errors import ThiduaError
 
@@ -56,37 +64,41 @@ class TaskRunner:
         environment.pop(LANGUAGE_VARIABLE, None)
         with ExitStack() as stack:
             if folder is not None:
-                environment["TMPDIR"] = str(stack.enter_context(folder.work_folder()))
+                stack.enter_context(folder.work_folder())
+                environment["TMPDIR"] = stack.enter_context(_local_scratch_folder(folder))
             self._check_reserve(folder)
             # The child inherits the lock. If this process is killed, nothing deletes what the child still reads.
-            child = await asyncio.create_subprocess_exec(
-                *TASK_COMMAND,
-                *arguments,
+            child = subprocess.Popen(  # noqa: ASYNC220, S603 - a fixed command, on a loop that cannot watch children
+                (*TASK_COMMAND, *arguments),
                 env=environment,
-                stdin=asyncio.subprocess.DEVNULL,
-                stderr=asyncio.subprocess.PIPE,
+                stdin=subprocess.DEVNULL,
+                stderr=subprocess.PIPE,
                 pass_fds=[lock],
             )
-            finished = asyncio.ensure_future(child.communicate())
             try:
-                async with asyncio.timeout(TASK_HOURS * 3600):
-                    while not (await asyncio.wait([finished], timeout=WATCH_SECONDS))[0]:
-                        self._check_reserve(folder)
-            except TimeoutError:
-                reason = both(
-                    f"quá {TASK_HOURS} giờ chưa xong", f"not finished after {TASK_HOURS} hours"
-                )
-                raise TaskFailedError(reason) from None
+                output = await self._watch(child, folder)
             finally:
-                with suppress(ProcessLookupError):
-                    child.kill()
-                await finished
-        output = finished.result()[1].decode(errors="replace")
+                child.kill()
+                child.wait()
         if child.returncode:
             reason = _describe_exit(child.returncode, output)
             raise TaskFailedError(reason, is_invalid=child.returncode == EXIT_INVALID)
         if output:
             log.warning("backup_task_output", task=arguments[0], output=output[:MAX_REASON_LENGTH])
+
+    async def _watch(self, child: subprocess.Popen[bytes], folder: BackupFolder | None) -> str:
+        """Wait for the end of a task, and return its error output."""
+        ended = asyncio.wrap_future(start_thread(child.communicate))
+        try:
+            async with asyncio.timeout(TASK_HOURS * 3600):
+                while not (await asyncio.wait([ended], timeout=WATCH_SECONDS))[0]:
+                    self._check_reserve(folder)
+        except TimeoutError:
+            reason = both(
+                f"quá {TASK_HOURS} giờ chưa xong", f"not finished after {TASK_HOURS} hours"
+            )
+            raise TaskFailedError(reason) from None
+        return ended.result()[1].decode(errors="replace")
 
     def _check_reserve(self, folder: BackupFolder | None) -> None:
         if folder is not None and (free := shutil.disk_usage(folder.path).free) < self.reserve:
@@ -100,6 +112,21 @@ class TaskRunner:
                     f" (THIDUA_BACKUP_RESERVE: {self.reserve // MIB} MiB)",
                 )
             )
+
+
+def cpu_seconds() -> float:
+    """Return the CPU time that this thread and all finished tasks have used."""
+    times = os.times()
+    return time.thread_time() + times.children_user + times.children_system
+
+
+def _local_scratch_folder(folder: BackupFolder) -> TemporaryDirectory[str]:
+    """Return a folder for the read models that a verification builds, because SQLite cannot lock a file on a share."""
+    prefix = f"thidua-backup-{hashlib.sha256(bytes(folder.path)).hexdigest()[:12]}-"
+    # A killed caretaker leaves one behind, with personal data.
+    for leftover in Path(temporary_folder()).glob(f"{prefix}*"):
+        shutil.rmtree(leftover, ignore_errors=True)
+    return TemporaryDirectory(prefix=prefix, dir=temporary_folder())
 
 
 def _describe_exit(code: int, output: str) -> str:

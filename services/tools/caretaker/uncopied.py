@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from datetime import datetime
 
     from services.tools.backup.history import LogEnd
-    from services.tools.caretaker.backup_state import Copies, Schedule
+    from services.tools.caretaker.backup_state import Copies, Schedule, TaskState
     from services.tools.caretaker.live_log import LiveContents
 
 
@@ -35,16 +35,36 @@ def last_copied_position(
     return max((end.position for end in ends if live.history.continues(end)), default=0)
 
 
+def last_copy_time(
+    schedule: Schedule, now: datetime, *, is_folder_elsewhere: bool
+) -> datetime | None:
+    """
+    Return when a scheduled backup last left the machine, or else since when one should have.
+
+    Return ``None`` unless extra backups should leave it.
+    """
+    states = _list_copying_tasks(schedule, is_folder_elsewhere=is_folder_elsewhere)
+    if not schedule.extra_tasks or not states:
+        return None
+    times = (state.saved or state.since for state in states)
+    # A time in the future was recorded while the clock was ahead.
+    return max((time for time in times if time <= now), default=datetime.min.replace(tzinfo=UTC))
+
+
+def _list_copying_tasks(schedule: Schedule, *, is_folder_elsewhere: bool) -> list[TaskState]:
+    tasks = ["bucket", "extra-bucket"]
+    if is_folder_elsewhere:
+        tasks += ["backup", "extra-backup"]
+    return [state for task, state in schedule.all_tasks.items() if task in tasks]
+
+
 def _list_copies(
     schedule: Schedule, copies: Copies, *, is_folder_elsewhere: bool
 ) -> Iterator[_Copy]:
     if copies.backup is not None:
         yield _Copy(copies.backup.made, copies.backup.end)
-    tasks = ["bucket", "extra-bucket"]
-    if is_folder_elsewhere:
-        tasks += ["backup", "extra-backup"]
-    for task, state in schedule.all_tasks.items():
-        if task in tasks and state.saved is not None:
+    for state in _list_copying_tasks(schedule, is_folder_elsewhere=is_folder_elsewhere):
+        if state.saved is not None:
             end = None
             if state.contents is not None:
                 end = state.contents.end

@@ -42,6 +42,7 @@ from services.tools.operations.health.entry_points import (
 )
 from services.tools.operations.health.parked import fetch_parked_entries, read_parked_entries
 from services.tools.operations.health.readiness_words import with_vietnamese
+from services.tools.operations.provisioning.key_digests import refresh_key_digests
 from services.tools.operations.suggestions import DIRECT, Installation
 from thidua._language import Bilingual, Language, Message, both, concat, join, labelled
 from thidua.cli._help import command_help
@@ -326,6 +327,7 @@ def status(
         ),
     ] = 2.0,
     profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
+    home: Annotated[Path | None, typer.Option(envvar="THIDUA_HOME", hidden=True)] = None,
 ) -> None:
     """
     Show the system's health.
@@ -335,6 +337,8 @@ def status(
 
     With `thidua serve`, run `thidua admin --data DIR status`, which supplies the address of every process.
     """
+    if inside and home is not None:
+        refresh_key_digests(home)
     watch, expected = create_poller(at or (), inside=inside, profiles=profiles)
     language = None if as_json else chosen_language()
     watch = replace(watch, marker=backup_marker, language=language)
@@ -560,12 +564,11 @@ def _describe_backup(backup: Backup | None) -> str:
 def _describe_extra_backups(extra: ExtraBackups) -> str:
     delay = _format_duration(extra.delay_seconds)
     pause = _format_duration(extra.pause_seconds)
-    duration = _format_duration(extra.duration_seconds)
     if extra.pause_seconds <= extra.delay_seconds:
         return both(f"sau mỗi thay đổi {delay.vi}", f"{delay.en} after a change")
     return both(
-        f"sau mỗi thay đổi {delay.vi}, nhưng cách nhau ít nhất {pause.vi} vì lần trước mất {duration.vi}",
-        f"{delay.en} after a change, but at least {pause.en} apart because the last one took {duration.en}",
+        f"sau mỗi thay đổi {delay.vi}, nhưng cách nhau ít nhất {pause.vi} để không chiếm nhiều CPU",
+        f"{delay.en} after a change, but at least {pause.en} apart, to limit their use of the CPU",
     )
 
 

@@ -117,6 +117,13 @@ def operator_command(arguments: str) -> str:
     return f"thidua {arguments}"
 
 
+def restart_after_mounting() -> Bilingual:
+    """Return the step that makes this process's installation use a folder that was mounted again."""
+    if Installation.from_environment(os.environ).is_compose:  # noqa: TID251 - describes this process
+        return Bilingual("chạy make up", "run make up")
+    return Bilingual("khởi động lại hệ thống", "restart the system")
+
+
 def with_commands(text: str, *commands: str) -> str:
     """Return *text* followed by each command on a line of its own, so that it can be copied whole."""
     return join("\n      ", (text, *commands))

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from services.tools.backup.encrypted_keys import open_keys_copy
+from services.tools.backup.reaching import reach
 from services.tools.operations.health.damage import damage_folders
 from services.tools.operations.log.log_commands import exit_on_error
 from services.tools.operations.recovery.restore_log import validate_reason
@@ -92,6 +93,9 @@ def repair(
             return
         if stores.is_running():
             raise typer.BadParameter(both("hãy dừng hệ thống trước", "stop the system first"))
+        # Otherwise a repair would give up data that a backup has.
+        for folder in (stores.backups_dir, stores.vault_backups_dir):
+            reach(folder, folder.exists)
         # Only the first run reads the keys, so a passphrase is asked for once.
         if keys is not None and before_redis:
             stores = replace(stores, keys_copy=stack.enter_context(open_keys_copy(keys)))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -96,8 +97,7 @@ def check_settings(stores: Stores) -> Iterator[Damage]:
         return
     path = stores.root / _SETTINGS
     content = read_or_empty(path)
-    copies = (read_or_empty(backup / "configuration" / _SETTINGS) for backup in stores.backups())
-    copy = next((copy for copy in copies if copy and not _ends_in_zeros(copy)), b"")
+    copy = stores.read_backups(_find_settings) or b""
     last_line = content.rpartition(b"\n")[2]
     is_cut = any(line.error for line in parse_stream(_as_stream(last_line)))
     if is_cut or _is_damaged_text(content, copy):
@@ -107,6 +107,15 @@ def check_settings(stores: Stores) -> Iterator[Damage]:
             "the settings after its last complete line",
         )
         yield Damage(path, repair, _LATER_CHANGES if copy else lost_end)
+
+
+def _find_settings(backups: list[Path]) -> bytes:
+    for backup in backups:
+        with suppress(OSError):
+            copy = read_or_empty(backup / "configuration" / _SETTINGS)
+            if copy and not _ends_in_zeros(copy):
+                return copy
+    return b""
 
 
 def _is_damaged_text(content: bytes, copy: bytes) -> bool:

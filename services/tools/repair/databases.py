@@ -14,7 +14,7 @@ from services.reporting.database import sqlite_url
 from services.tools.backup.create import SUBSCRIPTIONS
 from services.tools.backup.restore_files import restore_subscriptions
 from services.tools.operations.health.damage import Damage
-from services.tools.repair.stores import give_to_folder_owner, newest_first, read_or_empty
+from services.tools.repair.stores import give_to_folder_owner, read_or_empty, read_scheduled
 from services.tools.vault.backup import read_vault_backup, restore
 from thidua._language import both
 from thidua.errors import ThiduaError
@@ -42,14 +42,7 @@ def check_derived_databases(stores: Stores) -> Iterator[Damage]:
 def check_subscriptions(stores: Stores) -> Iterator[Damage]:
     """Yield the damage of the store of mail addresses and webhook positions."""
     path = stores.root / "notifications" / NOTIFICATIONS_FILE
-    backup = None
-    was_used = False
-    for folder in stores.backups():
-        with suppress(OSError, ValueError):
-            saved = Subscriptions.model_validate_json((folder / SUBSCRIPTIONS).read_bytes())
-            was_used = bool(saved.addresses or saved.endpoints)
-            backup = folder
-            break
+    backup, was_used = stores.read_backups(_find_subscriptions) or (None, False)
 
     def repair() -> None:
         set_database_aside(stores, path)
@@ -69,13 +62,7 @@ def check_subscriptions(stores: Stores) -> Iterator[Damage]:
 def check_vault(stores: Stores) -> Iterator[Damage]:
     """Yield the damage of the vault. Its repair needs Redis, so that erased records stay erased."""
     path = stores.vault
-    backup = None
-    was_used = False
-    for folder in newest_first(stores.vault_backups_dir):
-        with suppress(OSError, ThiduaError):
-            was_used = bool(read_vault_backup(folder).rows)
-            backup = folder
-            break
+    backup, was_used = read_scheduled(stores.vault_backups_dir, _find_vault) or (None, False)
 
     def repair() -> None:
         set_database_aside(stores, path)
@@ -91,6 +78,23 @@ def check_vault(stores: Stores) -> Iterator[Damage]:
 def set_database_aside(stores: Stores, path: Path) -> None:
     """Set a database aside together with its journals, which SQLite would apply to the next one."""
     stores.set_aside(path, *path.parent.glob(f"{path.name}-*"))
+
+
+def _find_subscriptions(backups: list[Path]) -> tuple[Path, bool] | None:
+    """Return the first backup with readable mail addresses and webhook positions, and whether it has any."""
+    for folder in backups:
+        with suppress(OSError, ValueError):
+            saved = Subscriptions.model_validate_json((folder / SUBSCRIPTIONS).read_bytes())
+            return folder, bool(saved.addresses or saved.endpoints)
+    return None
+
+
+def _find_vault(backups: list[Path]) -> tuple[Path, bool] | None:
+    """Return the first readable backup of the vault, and whether it has any rows."""
+    for folder in backups:
+        with suppress(OSError, ThiduaError):
+            return folder, bool(read_vault_backup(folder).rows)
+    return None
 
 
 def _is_damaged(path: Path, *, has_data: bool = False, pragma: str = "integrity_check") -> bool:

@@ -10,14 +10,15 @@ from services.door.evidence.store import FileUsageRecord
 from services.tools.backup.manifest import read_keys_manifest, read_manifest, size_and_sha256
 from services.tools.operations.health.damage import Damage
 from services.tools.operations.suggestions import Suggestion
-from services.tools.repair.stores import last_bytes, newest_first
+from services.tools.repair.stores import last_bytes, read_scheduled
 from thidua._language import both, concat
 from thidua.errors import ThiduaError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
     from pathlib import Path
 
+    from services.tools.backup.manifest import KeysManifest, Manifest
     from services.tools.repair.stores import Stores
 
 _ZEROS: Final = bytes(8)
@@ -83,15 +84,24 @@ def _damaged_evidence(stores: Stores) -> Iterator[Path]:
 def _damaged_backups(stores: Stores) -> Iterator[Path]:
     readers = ((stores.backups_dir, read_manifest), (stores.vault_backups_dir, read_keys_manifest))
     for parent, read in readers:
-        for folder in newest_first(parent)[:1]:
-            try:
-                files = read(folder).files
-            except ThiduaError:
-                yield folder
-                continue
-            for file in files:
-                if _has_lost_its_end(folder / file.path, file.bytes, file.sha256):
-                    yield folder / file.path
+        yield from read_scheduled(parent, partial(_damaged_files_of_newest, read)) or ()
+
+
+def _damaged_files_of_newest(
+    read: Callable[[Path], Manifest | KeysManifest], backups: list[Path]
+) -> list[Path]:
+    if not backups:
+        return []
+    folder = backups[0]
+    try:
+        files = read(folder).files
+    except ThiduaError:
+        return [folder]
+    return [
+        folder / file.path
+        for file in files
+        if _has_lost_its_end(folder / file.path, file.bytes, file.sha256)
+    ]
 
 
 def _damaged_output(stores: Stores) -> Iterator[Path]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
+from services.tools.backup.destination import WrongFolderError, require_folder
+from services.tools.backup.reaching import FolderSilentError
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
 from services.tools.repair import archive_files, configuration, databases
@@ -39,6 +41,11 @@ DATA: Final = (
 
 def check_files(stores: Stores, report: Callable[[str], None]) -> None:
     """Check every kind of file, which needs no Redis. Raise :class:`DamagedDataError` naming all that need the operator."""
+    # This comes first, because it explains why the checks find no backup.
+    try:
+        require_folder(stores.home, stores.backups_dir)
+    except (FolderSilentError, WrongFolderError, OSError) as error:
+        report(concat(both("Lưu ý", "warning"), ": ", error))
     checks: list[Check] = [check_redis_files]
     if has_log(stores):
         checks += CONFIGURATION

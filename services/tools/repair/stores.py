@@ -8,10 +8,11 @@ import tempfile
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Self
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from services.archive.store import ArchiveLockedError, SealedLog
-from services.tools.backup.retention import parse_backup_names
+from services.tools.backup.reaching import FolderSilentError, reach
+from services.tools.backup.retention import oldest_first, parse_backup_names
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import DAMAGED
 from services.tools.operations.provisioning.private_files import PRIVATE
@@ -28,6 +29,8 @@ from thidua.tlog.writing import sync_folders, write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,9 +109,17 @@ class Stores:
 
     def backups(self) -> list[Path]:
         """Return this log's backups: the one that the operator has named, then the scheduled ones, newest first."""
-        named = [self.backup] if self.backup else []
-        folders = [*named, *newest_first(self.backups_dir)]
-        return [folder for folder in folders if self.is_same_log(folder / "configuration")]
+        return self.read_backups(list) or []
+
+    def read_backups(self, read: Callable[[list[Path]], T]) -> T | None:
+        """Apply *read* to :meth:`backups`, or return ``None`` if their folder does not answer."""
+
+        def read_own(scheduled: list[Path]) -> T:
+            named = [self.backup] if self.backup else []
+            folders = (*named, *scheduled)
+            return read([one for one in folders if self.is_same_log(one / "configuration")])
+
+        return read_scheduled(self.backups_dir, read_own)
 
     def keep(self, *paths: Path) -> None:
         """Copy those of *paths* that exist into a new private folder among the damaged files."""
@@ -156,13 +167,24 @@ def give_to_folder_owner(path: Path) -> None:
         os.chown(path, owner.st_uid, owner.st_gid)
 
 
-def newest_first(folder: Path) -> list[Path]:
-    """Return the scheduled backups in *folder*. A backup disk that is away must not prevent a start."""
+def read_scheduled(folder: Path, read: Callable[[list[Path]], T]) -> T | None:
+    """
+    Apply *read* to the scheduled backups in *folder*, newest first, or return ``None`` if it does not answer.
+
+    A backup disk that is away must not prevent a start.
+    """
+    try:
+        return reach(folder, lambda: read(_newest_first(folder)))
+    except FolderSilentError:
+        return None
+
+
+def _newest_first(folder: Path) -> list[Path]:
     try:
         names = parse_backup_names(path.name for path in folder.iterdir())
     except OSError:
         return []
-    return [folder / str(name) for name in reversed(names)]
+    return [folder / str(name) for name in reversed(oldest_first(names, WallClock().now()))]
 
 
 def read_or_empty(path: Path) -> bytes:

@@ -10,7 +10,6 @@ from dotenv import dotenv_values
 
 from services.reporting.database import sqlite_url
 from services.tools.operations.founding.founding_record import GenesisRecord
-from services.tools.operations.provisioning.key_digests import key_digests
 from services.tools.serve.data_folder import FolderError
 from thidua._language import both
 from thidua.service._bucket import BucketAddress
@@ -67,7 +66,6 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
         "THIDUA_HOME": str(folder.keys_dir),
         "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",
-        "THIDUA_KEY_DIGESTS": key_digests(folder.keys_dir),
         **_backup_folders(folder, read_settings(folder)),
     }
     if folder.genesis_record_file.exists():

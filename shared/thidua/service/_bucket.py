@@ -47,6 +47,19 @@ class BucketUnavailableError(RetryError):
         self.reason = reason
 
 
+class BucketRefusedError(BucketUnavailableError):
+    """The bucket answered a request with the error code ``reason``."""
+
+
+class BucketClockError(BucketUnavailableError):
+    """The bucket rejected a request because of the time at which it was signed."""
+
+    remedy = both(
+        "Đồng hồ của máy này và của máy chủ S3 lệch nhau; hãy kiểm tra ngày giờ của máy này trước.",
+        "This machine's clock differs from the S3 server's; first check this machine's date and time.",
+    )
+
+
 @dataclass(frozen=True, slots=True)
 class BucketAddress:
     """
@@ -138,6 +151,11 @@ class Bucket:
             self._upload(name, path, IfNoneMatch="*")
             return True
         return False
+
+    def write(self, name: str, content: bytes) -> None:
+        """Create or replace a small object."""
+        with self._suppress():
+            self._client.put_object(**self._locate(name), **_body(content))
 
     def write_file(self, name: str, path: Path) -> None:
         """Create or replace an object from a file of any size. The store need not support conditional writes."""
@@ -258,8 +276,10 @@ class Bucket:
             yield
         except ClientError as error:
             code = str(error.response.get("Error", {}).get("Code"))
+            if code == "RequestTimeTooSkewed":
+                raise BucketClockError(self.address, code) from error
             if code not in expected_codes:
-                raise BucketUnavailableError(self.address, code) from error
+                raise BucketRefusedError(self.address, code) from error
         except (BotoCoreError, HTTPError) as error:
             raise BucketUnavailableError(self.address, failure_reason(error)) from error
 

@@ -32,7 +32,7 @@ async def statuses(house, sha256):
 
 async def required_in_backups(house):
     entries = [(entry.position, entry.raw) for entry in await house.entries()]
-    return {sha256 for _, sha256 in evidence_recorded_as_stored(entries)}
+    return {file.sha256 for file in evidence_recorded_as_stored(entries)}
 
 
 async def publish(house, kind, **data):

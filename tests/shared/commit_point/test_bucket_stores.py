@@ -59,6 +59,15 @@ def test_a_conflict_that_lasts_is_an_error(file):
         bucket.create("a", b"content")
 
 
+def test_a_refusal_because_of_the_time_blames_the_clock_and_not_the_key():
+    with (
+        store(lambda _: (403, "RequestTimeTooSkewed")) as (bucket, _),
+        pytest.raises(BucketUnavailableError) as raised,
+    ):
+        bucket.create("a", b"content")
+    assert "clock" in raised.value.remedy
+
+
 def test_a_file_is_written_to_a_store_without_conditional_writes(file):
     with store(lambda headers: headers["if-none-match"] and (501, "NotImplemented")) as served:
         served[0].write_file("a", file)

@@ -16,13 +16,13 @@ from services.tools.backup.bucket_copy import (
 )
 from services.tools.backup.manifest import InvalidBackupError, manifest_sha256
 from services.tools.backup.marker import record_extra_backup
-from services.tools.backup.retention import BackupName, Retention
+from services.tools.backup.retention import BackupName, ExpiryTime, Retention
 from services.tools.backup.rotation import select_expired
 from services.tools.caretaker.backup_commands import app
 from tests.tools.backup.small_backups import write_small_backup
 from thidua.service._bucket import Bucket
 
-START = datetime(2026, 11, 1, tzinfo=UTC)
+START = datetime(2020, 11, 1, tzinfo=UTC)
 A, B = "0000000a", "0000000b"
 
 
@@ -69,7 +69,7 @@ def test_rotation_keeps_shared_files_and_everything_of_another_host(
     other = upload(0, B, {"a": b"same", "b": b"old"})
     upload(0, A, {"a": b"same", "b": b"old"})
     new = upload(40, A, {"a": b"same", "x/b": b"new", "empty": b""})
-    backups.delete(A, select_expired(backups, Retention(7, 4, 0), new, new.made))
+    backups.delete(A, select_expired(backups, Retention(7, 4, 0), new, ExpiryTime(new.made)))
     assert backups.names() == [other, new]
     assert set(bucket.names(f"backups/files/{A}/")) == set(map(object_of, (b"same", b"new", b"")))
     for name in (other, new):
@@ -168,3 +168,25 @@ def test_a_series_is_deleted_only_if_a_newer_one_has_as_much_of_the_same_log(upl
     assert "not deleted" in command("delete-series", B, "--yes").output
     upload(3, A, {"a": b"1"}, position=5)
     assert command("delete-series", B, "--yes").exit_code == 0
+
+
+def test_the_files_of_a_backup_whose_manifest_cannot_be_read_are_kept(bucket, backups, upload):
+    damaged = upload(0, A, {"a": b"only copy"})
+    overwrite(bucket, f"backups/manifests/{damaged}", b"{")
+    upload(1, A, {"a": b"new"})
+    backups.delete(A, [])
+    assert bucket.read(object_of(b"only copy")) == b"only copy"
+    backups.delete(A, [damaged])
+    assert bucket.read(object_of(b"only copy")) is None
+
+
+def test_a_backup_in_the_future_is_never_fetched_as_the_latest(upload, command, tmp_path):
+    upload(300_000, A, {"a": b"future"}, position=2)
+    assert (
+        "every backup is dated in the future" in command("fetch", "latest", tmp_path / "a").output
+    )
+    upload(0, A, {"a": b"older"}, position=1)
+    assert "reaches entry 2" in command("fetch", "latest", tmp_path / "a").output
+    upload(1, A, {"a": b"newest"}, position=2)
+    assert command("fetch", "latest", tmp_path / "copy").exit_code == 0
+    assert (tmp_path / "copy" / "a").read_bytes() == b"newest"

@@ -13,13 +13,22 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
+from services.tools.backup import create
 from services.tools.backup.atomic_folder import DiskSpaceError
 from services.tools.backup.checking import verify_backup
+from services.tools.backup.continuation import describe_replay
 from services.tools.backup.evidence_copy import EvidenceBackupCopier
-from services.tools.backup.manifest import InvalidBackupError, manifest_sha256, read_manifest
-from services.tools.backup.marker import record_verification
+from services.tools.backup.manifest import (
+    InvalidBackupError,
+    ManifestFile,
+    manifest_sha256,
+    read_manifest,
+)
+from services.tools.backup.marker import read_backup_marker, record_verification
+from services.tools.backup.redis_state import take_snapshot
+from services.tools.backup.replayed import read_replayed, write_replayed
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker import backup_tasks, task_process
+from services.tools.caretaker import task_process
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_scheduler import BackupScheduler
@@ -32,7 +41,6 @@ from services.tools.operations.provisioning.redis_users import render_redis_acl
 from tests.support.clock import real_now
 from tests.tools.backup.houses import restored
 from thidua.log import Names
-from thidua.signing import Algorithm, SigningKey
 from thidua.testing.servers import own_redis
 
 pytestmark = pytest.mark.system
@@ -195,18 +203,61 @@ def test_an_extra_backup_leaves_the_marker_and_trimming_to_the_regular_ones(play
     assert store.get(Names().backup) is None
 
 
-def test_an_extra_backup_verifies_the_log_that_it_shares(folder, monkeypatch):
+def back_up_after(played, folder, earlier):
+    """Make an extra backup whose last replayed one is the manual backup *earlier*; return its marker."""
+    settings = BackupScheduleSettings.from_environment()
+    regular, extra = names(2)
+    shutil.copytree(earlier, folder / str(regular))
+    (folder / ".work").mkdir(exist_ok=True)
+    write_replayed(
+        folder, describe_replay(str(regular), verify_backup(earlier, played.house.policy))
+    )
+    back_up_change(settings, extra, str(regular))
+    return read_backup_marker(folder / str(extra))
+
+
+def test_an_extra_backup_that_continues_a_replayed_one_is_not_replayed_but_restores(played, folder):
+    marker = back_up_after(played, folder, played.during[0])
+    assert marker.proof == "tree"
+    assert marker.position > read_manifest(played.during[0]).log.position
+    assert verify_backup(folder / marker.folder, played.house.policy).equal
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda base: {"end": replace(base.end, root="0" * 64)},
+        lambda base: {"end": replace(base.end, position=10**6, sealed=10**6)},
+        lambda _: {"unsealed": "0" * 64},
+        lambda _: {"backup": "deleted"},
+        lambda _: {"tiles": [ManifestFile(path="archive/tile/0/000", bytes=1, sha256="0" * 64)]},
+    ],
+    ids=["another history", "a shorter log", "other unsealed entries", "no backup", "another tile"],
+)
+def test_an_extra_backup_that_does_not_continue_the_replayed_one_is_replayed(folder, change):
     settings = BackupScheduleSettings.from_environment()
     regular, extra = names(2)
     back_up_log(settings, regular, None)
-    # The log is sound, so only another root key can make its verification fail.
-    policy = backup_tasks.load_trust_policy
-    stranger = SigningKey.generate(Algorithm.ES256).verifying_key.spki
-    monkeypatch.setattr(
-        backup_tasks,
-        "load_trust_policy",
-        lambda *given: replace(policy(*given), root_spki=stranger),
-    )
+    base = read_replayed(folder)
+    write_replayed(folder, base.model_copy(update=change(base)))
+    back_up_change(settings, extra, str(regular))
+    assert read_backup_marker(folder / str(extra)).proof == "whole"
+    assert read_replayed(folder).backup == str(extra)
+
+
+def test_an_extra_backup_with_a_forged_unsealed_entry_is_set_aside(played, folder, monkeypatch):
+    last = next(entry for entry in reversed(played.house.box.entries()) if entry.jws)
+    signature = last.jws.rpartition(b".")[2]
+    forged = last.raw.replace(signature, signature[8:16] + signature[:8] + signature[16:])
+
+    async def snapshot_with_forgery(log, sealed):
+        snapshot = await take_snapshot(log, sealed)
+        return snapshot.model_copy(update={"entries": [*snapshot.entries, forged]})
+
+    settings = BackupScheduleSettings.from_environment()
+    regular, extra = names(2)
+    back_up_log(settings, regular, None)
+    monkeypatch.setattr(create, "take_snapshot", snapshot_with_forgery)
     with pytest.raises(VERIFICATION_ERRORS):
         back_up_change(settings, extra, str(regular))
     assert BackupFolder(folder).names() == [regular]

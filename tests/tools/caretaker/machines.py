@@ -18,6 +18,8 @@ class Machine:
     def __init__(self, root, home="home"):
         self.root, self.home, self.folder = root, root / home, root / "backups"
         self.now = datetime(2020, 11, 25, 15, tzinfo=LOCAL)
+        self.uptime = 0
+        self.cpu_time = 0
         (self.home / "keys").mkdir(parents=True)
         (self.home / "keys" / "units.pem").write_text("first key")
         self.initialise_log("first")
@@ -31,11 +33,18 @@ class Machine:
         defaults = {"backup_dir": self.folder, "backup_reserve": 1, "home": self.home}
         parsed = BackupScheduleSettings(**defaults | settings, key_digests=key_digests(self.home))
         environment = {"ROOT": str(self.root), "PATH": os.environ["PATH"]}
-        self.scheduler = BackupScheduler(parsed, environment, lambda: self.now)
+        self.scheduler = BackupScheduler(
+            parsed, environment, lambda: self.now, lambda: self.uptime, lambda: self.cpu_time
+        )
+
+    def let_pass(self, **time):
+        """Advance the clock of the running machine. Changing ``now`` alone is a jump of its clock."""
+        self.now += timedelta(**time)
+        self.uptime += max(0, timedelta(**time).total_seconds())
 
     async def tasks_after(self, **time):
-        """Advance the clock and return the tasks that then run."""
-        self.now += timedelta(**time)
+        """Let time pass, and return the tasks that then run."""
+        self.let_pass(**time)
         (self.root / "runs").write_text("")
         await self.scheduler.run_due_tasks()
         return (self.root / "runs").read_text().split()

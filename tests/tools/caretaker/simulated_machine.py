@@ -5,10 +5,9 @@ Its backups have a real Merkle tree, but no entries that could be verified.
 """
 
 import shutil
-from datetime import timedelta
 
 from services.tools.backup.history import History
-from services.tools.backup.marker import record_backup, record_extra_backup
+from services.tools.backup.marker import record_backup, record_extra_backup, record_verification
 from services.tools.backup.retention import BackupName
 from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_status import measure_uncopied
@@ -25,7 +24,7 @@ from thidua.tlog.writing import TileWriter
 class SimulatedMachine(Machine):
     """It stands in for both the scheduler's view of the stores and its task processes."""
 
-    def __init__(self, root):
+    def __init__(self, root, home="home"):
         self.environment = {}
         self.arrivals = []
         self.files = 0
@@ -33,9 +32,11 @@ class SimulatedMachine(Machine):
         self.has_commit_point = False
         self.personal_data = b"nobody"
         self.seconds = {}
+        self.cpu_seconds = {}
+        self.replays_extras = False
         self.failing = set()
         self.runs = []
-        super().__init__(root)
+        super().__init__(root, home)
         self.archive = root / "archive"
         self.record()
 
@@ -60,7 +61,7 @@ class SimulatedMachine(Machine):
         del self.arrivals[position:]
 
     async def tasks_after(self, **time):
-        self.now += timedelta(**time)
+        self.let_pass(**time)
         self.runs = []
         await self.scheduler.run_due_tasks()
         return self.runs
@@ -97,7 +98,10 @@ class SimulatedMachine(Machine):
             record_backup(self.folder / name, *self.write_backup(self.folder / name))
         else:
             record_extra_backup(self.folder / name, *self.write_backup(self.folder / name))
-        self.now += timedelta(seconds=self.seconds.get(task, 1))
+            if self.replays_extras:
+                record_verification(self.folder / name, "whole", self.now)
+        self.let_pass(seconds=self.seconds.get(task, 1))
+        self.cpu_time += self.cpu_seconds.get(task, 1)
 
     def write_backup(self, folder):
         files = {

@@ -21,8 +21,9 @@ from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_rules import assess_backups
 from services.tools.caretaker.backup_state import Schedule, TaskState
+from services.tools.caretaker.backup_status import BackupStatus
 from services.tools.caretaker.backup_tasks import VaultMissingError, back_up_vault
-from services.tools.operations.provisioning.key_digests import key_digests
+from services.tools.operations.provisioning.key_digests import key_digests, refresh_key_digests
 from services.tools.operations.suggestions import FOLDER, PLACE
 from services.tools.vault.backup import read_vault_backup
 from services.tools.vault.store import Vault
@@ -51,7 +52,7 @@ async def test_the_first_backup_is_made_at_once_and_the_next_at_two_in_the_morni
     assert await machine.tasks_after(hours=23) == []
     assert (machine.report.hours, machine.report.problems) == (23, {})
     registry = CollectorRegistry()
-    registry.register(BackupMetrics(machine.scheduler))
+    registry.register(BackupMetrics(BackupStatus(machine.scheduler)))
     saved = registry.get_sample_value("thidua_backup_success_timestamp_seconds", {"task": "backup"})
     assert saved == (machine.now - timedelta(hours=23)).timestamp()
 
@@ -115,10 +116,12 @@ async def test_a_backup_that_was_deleted_or_found_damaged_is_replaced(machine):
     assert await machine.tasks_after(minutes=1) == ["backup"]
 
 
-async def test_rotation_spares_the_last_good_backup_manual_ones_and_another_logs(machine):
+async def test_rotation_spares_the_last_good_backup_manual_ones_and_a_discarded_logs(machine):
     await machine.tasks_after()
     other_log = machine.report.latest.folder
     (machine.folder / "2020-11-25").mkdir()
+    shutil.copytree(machine.home, machine.root / "first")
+    shutil.copytree(machine.root / "first", machine.home / "discarded" / "20201125T080000Z")
     machine.initialise_log("second")
     assert await machine.tasks_after(minutes=1) == ["backup"]
     await machine.tasks_after(days=2)
@@ -222,7 +225,7 @@ async def test_backups_of_the_vault_expire_even_if_no_new_one_succeeds(machine):
     machine.start(vault_url="sqlite:///vault", vault_backup_dir=folder)
     assert await machine.tasks_after() == ["backup", "vault"]
     machine.fail("vault")
-    await machine.tasks_after(days=27)
+    await machine.tasks_after(days=20)
     assert (len(BackupFolder(folder).names()), machine.report.problems.keys()) == (
         1,
         {"vault-overdue"},
@@ -323,6 +326,43 @@ def test_the_keys_must_be_copied_again_when_a_secret_is_added_or_changed(tmp_pat
     (tmp_path / "secrets" / "redis_url_door").write_text("generated")
     machine.start()
     assert "keys-not-copied" not in machine.report.warnings
+
+
+@pytest.mark.parametrize("is_compose", [True, False])
+def test_a_secret_that_changes_after_the_start_is_noticed_and_its_copy_counts(tmp_path, is_compose):
+    machine = Machine(tmp_path, "secrets/founding")
+    secrets = tmp_path / "secrets"
+    if is_compose:
+        (secrets / "key_digests").write_text(key_digests(machine.home))
+        machine.scheduler.runner.environment["THIDUA_KEY_DIGESTS_FILE"] = secrets / "key_digests"
+    else:
+        machine.scheduler.runner.environment["THIDUA_DATA"] = str(tmp_path)
+
+    def copy_keys(name):
+        machine.command("copy-keys", tmp_path / name, "--secrets", secrets)
+        assert machine.command("confirm-copy", tmp_path / name, "--place", "Két").exit_code == 0
+        assert "keys-not-copied" not in machine.report.warnings
+
+    for name in ("first", "second"):
+        (secrets / "alerts.toml").write_text(name)
+        copy_keys(name)
+    (secrets / "backup_bucket_url").write_text(BUCKET)
+    # "thidua status" does this under Compose.
+    refresh_key_digests(machine.home)
+    assert "lacks the current backup_bucket_url" in machine.report.warnings["keys-not-copied"]
+
+
+async def test_a_task_has_its_temporary_files_outside_the_backup_folder(machine, monkeypatch):
+    local = machine.root / "local"
+    local.mkdir()
+    monkeypatch.setenv("TMPDIR", str(local))
+    await machine.tasks_after()
+    scratch = Path((machine.root / "scratch").read_text().strip())
+    assert (scratch.parent, list(local.iterdir())) == (local, [])
+    # As a killed caretaker leaves it.
+    scratch.mkdir()
+    await machine.tasks_after(days=1)
+    assert list(local.iterdir()) == []
 
 
 def test_a_record_of_the_keys_from_before_secrets_were_recorded_still_counts(machine):

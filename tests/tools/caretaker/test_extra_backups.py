@@ -16,6 +16,7 @@ from services.tools.backup.rotation import KEPT_EXTRAS
 from services.tools.caretaker.extra_rules import PAUSE_RATIO
 from tests.tools.caretaker.simulated_machine import SimulatedMachine
 from tests.tools.caretaker.status_lines import status_line
+from thidua.service._bucket import Bucket, BucketRefusedError
 
 EXTRA = ["extra-backup"]
 
@@ -87,9 +88,10 @@ async def test_either_setting_turns_the_extra_backups_off(machine, settings, at_
     assert machine.report.extra is None
 
 
-async def test_a_slow_backup_is_followed_by_a_longer_pause_which_the_status_explains(machine):
+async def test_the_pause_follows_a_backups_own_work_and_not_its_duration(machine):
     assert await status_line(machine, "extra backups") == "60 s after a change"
-    machine.seconds["extra-backup"] = 180
+    machine.seconds["extra-backup"] = 600
+    machine.cpu_seconds["extra-backup"] = 180
     await machine.back_up_a_change()
     machine.record()
     await machine.tasks_after()
@@ -98,7 +100,7 @@ async def test_a_slow_backup_is_followed_by_a_longer_pause_which_the_status_expl
     assert await machine.tasks_after(seconds=180 * PAUSE_RATIO - 2) == []
     assert await machine.tasks_after(seconds=1) == EXTRA
     line = await status_line(machine, "extra backups")
-    assert "at least 15 min apart because the last one took 3 min" in line
+    assert "at least 15 min apart, to limit their use of the CPU" in line
     assert line.endswith(f"the newest: {machine.backups.names()[-1]}")
 
 
@@ -251,3 +253,41 @@ async def test_for_five_weeks_extra_backups_change_neither_retention_nor_erasure
             assert backups.names() == with_extras.backups.names()
         assert positions(backups)[-1] == len(with_extras.arrivals)
     assert len(regular) == 9
+
+
+async def test_an_extra_upload_downloads_no_other_manifest(machine, bucket_url, monkeypatch):
+    machine.start(backup_bucket_url=bucket_url)
+    await machine.tasks_after()
+    for _ in range(KEPT_EXTRAS):
+        await machine.back_up_a_change()
+    read = []
+    read_chunks = Bucket.read_chunks
+    monkeypatch.setattr(
+        Bucket, "read_chunks", lambda self, name: read.append(name) or read_chunks(self, name)
+    )
+    await machine.back_up_a_change()
+    manifests = [name for name in read if name.startswith("manifests/")]
+    assert manifests == [f"manifests/{machine.report.extra.latest}"]
+
+
+async def test_a_refused_deletion_only_warns_and_is_tried_once_for_each_upload(
+    machine, bucket_url, backups, monkeypatch
+):
+    def refuse(bucket, name):
+        refused.append(name)
+        raise BucketRefusedError(bucket.address, "ObjectLocked")
+
+    machine.start(backup_bucket_url=bucket_url)
+    await machine.tasks_after()
+    refused = []
+    with monkeypatch.context() as patch:
+        patch.setattr(Bucket, "delete", refuse)
+        for _ in range(KEPT_EXTRAS + 3):
+            await machine.back_up_a_change()
+        assert (len(refused), (await machine.uncopied()).entries) == (3, 0)
+        assert await machine.tasks_after(hours=12) == ["backup", "bucket"]
+    assert machine.report.problems == {}
+    assert machine.report.warnings["bucket-not-rotated"].endswith("ObjectLocked")
+    await machine.tasks_after(days=1)
+    assert backups.names() == machine.backups.names()
+    assert "bucket-not-rotated" not in machine.report.warnings

@@ -1,10 +1,20 @@
 """A backup folder that the operator has confirmed to be a mount of other hardware."""
 
+import errno
+import os
 import shutil
 
 import pytest
 
-from services.tools.caretaker import folder_commands
+from services.tools.backup import mounts
+from services.tools.backup.destination import (
+    MountMissingError,
+    OtherLogError,
+    check_manual_target,
+    is_confirmed,
+)
+from services.tools.backup.mounts import Mount
+from services.tools.caretaker import folder_commands, off_machine
 from services.tools.operations.suggestions import PLACE
 from tests.tools.caretaker.simulated_machine import SimulatedMachine
 from tests.tools.caretaker.status_lines import health_report
@@ -76,6 +86,94 @@ async def test_another_confirmed_mount_does_not_pass_for_this_one(machine):
     machine.command("confirm-folder", "--place", "NAS tầng 2")
     machine.start(backup_dir=machine.root / "former")
     assert "mount is missing" in "".join(machine.report.problems.values())
+
+
+def second_log(machine):
+    other = SimulatedMachine(machine.root / "other")
+    other.initialise_log("second")
+    other.folder = machine.folder
+    other.start()
+    return other
+
+
+@pytest.mark.parametrize("has_marker", [True, False])
+async def test_a_second_log_changes_nothing_in_the_folder(machine, has_marker):
+    def contents():
+        return {path: path.read_bytes() for path in machine.folder.rglob("*") if path.is_file()}
+
+    if not has_marker:
+        machine.command("withdraw-folder")
+        (machine.folder / "mount.json").unlink()
+    before = contents()
+    other = second_log(machine)
+    assert await other.tasks_after(hours=1) == []
+    assert "belongs to another log" in other.report.problems["backup-state"]
+    for arguments in (["run"], ["confirm-folder", "--place", "NAS"]):
+        refused = other.command(*arguments)
+        assert (refused.exit_code, "belongs to another log" in refused.output) == (1, True)
+    with pytest.raises(OtherLogError):
+        check_manual_target(other.home, None, machine.folder / "manual")
+    assert (contents(), machine.report.problems) == (before, {})
+
+
+async def test_a_folder_passes_to_another_log_as_the_message_says(machine):
+    for name in ("schedule.json", "mount.json"):
+        (machine.folder / name).unlink()
+    assert await second_log(machine).tasks_after() == ["backup"]
+
+
+async def test_a_manual_backup_needs_the_mount_only_if_it_goes_there(machine, monkeypatch):
+    mount = Mount(machine.folder, "cifs", "//nas/thidua")
+    monkeypatch.setattr(off_machine, "find_mount", lambda _: mount)
+    machine.command("confirm-folder", "--place", "NAS")
+    check_manual_target(machine.home, machine.folder, machine.folder / "manual")
+    unmount(machine)
+    check_manual_target(machine.home, machine.folder, machine.root / "usb" / "manual")
+    with pytest.raises(MountMissingError):
+        check_manual_target(machine.home, machine.folder, machine.folder / "manual")
+
+
+@pytest.mark.parametrize(("kind", "warns"), [("cifs", False), ("nfs4", False), ("tmpfs", True)])
+async def test_the_confirmation_names_the_mount_and_warns_of_a_local_one(
+    machine, monkeypatch, kind, warns
+):
+    table = machine.root / "mountinfo"
+    point = str(machine.root.resolve()).replace(" ", r"\040")
+    table.write_text(
+        "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n"
+        f"2 1 0:30 / {point} rw shared:1 - autofs systemd-1 rw\n"
+        f"3 2 0:31 / {point} rw shared:2 - {kind} //nas/thi\\040dua rw\n"
+        f"4 1 0:32 / {point}/backups-old rw - vfat /dev/sdb1 rw\n"
+    )
+    monkeypatch.setattr(mounts, "MOUNT_TABLE", table)
+    output = machine.command("confirm-folder", "--place", "NAS").output
+    assert f"//nas/thi dua ({kind})" in output
+    assert ("not recognised as a network share" in output) == warns
+
+
+@pytest.mark.parametrize(
+    ("call", "code", "said"),
+    [
+        ("chmod", errno.EPERM, "RECORDED"),
+        ("link", errno.EOPNOTSUPP, "no hard links"),
+        ("mkdir", errno.EACCES, "Allow the user with uid"),
+        ("mkdir", errno.EROFS, "read-only; allow writing"),
+        ("rename", errno.EIO, "a backup cannot be written here"),
+    ],
+)
+async def test_the_confirmation_first_tries_what_a_backup_needs(
+    machine, monkeypatch, call, code, said
+):
+    def refuse(*_, **__):
+        raise OSError(code, os.strerror(code))
+
+    machine.command("withdraw-folder")
+    with monkeypatch.context() as patch:
+        patch.setattr(os, call, refuse)
+        result = machine.command("confirm-folder", "--place", "NAS")
+    assert said in result.output
+    assert is_confirmed(machine.home) == (call in {"chmod", "link"}) == (result.exit_code == 0)
+    assert not list(machine.folder.glob(".trial-*"))
 
 
 async def test_a_withdrawn_folder_is_used_again_and_counts_as_local(machine):

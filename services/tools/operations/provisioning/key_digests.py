@@ -6,6 +6,7 @@ import hashlib
 import hmac
 import os
 import re
+from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 from urllib.parse import quote, unquote
 
@@ -15,8 +16,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from pathlib import Path
 
+DIGESTS_FILE: Final = "key_digests"
 _NOT_SUPPLIED: Final = re.compile(
-    rf"\..*|.*~|(redis_|postgres_|database_url|manifest\.).*|key_digests|root_spki|{ORIGIN_FILE}|{COMMIT_POINT_FILE}",
+    rf"\..*|.*~|(redis_|postgres_|database_url|manifest\.).*|{DIGESTS_FILE}|root_spki|{ORIGIN_FILE}|{COMMIT_POINT_FILE}",
     re.IGNORECASE,
 )
 """The files among the secrets that are generated, left by an editor, or counted as a key."""
@@ -39,6 +41,16 @@ def key_digests(home: Path) -> str:
         keys.append(url_file)
     hashes = [hashlib.sha256(key.read_bytes()).hexdigest() for key in keys]
     return " ".join([*hashes, *sorted(secret_digests(home, home.parent))])
+
+
+def refresh_key_digests(home: Path) -> None:
+    """Update the digests that the caretaker reads under Compose, because a secret can be edited without a new start."""
+    path = home.parent / DIGESTS_FILE
+    # A user who cannot read the keys cannot write this file either.
+    with suppress(OSError):
+        if path.read_text(encoding="utf-8") != (digests := key_digests(home)):
+            # In place, because the caretaker's copy is a hard link.
+            path.write_text(digests, encoding="utf-8")
 
 
 def secret_digests(home: Path, secrets: Path) -> frozenset[str]:

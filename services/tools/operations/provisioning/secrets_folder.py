@@ -26,7 +26,7 @@ from services.tools.operations.founding.new_log import (
     SIGNING_SERVICES,
     load_or_create_key,
 )
-from services.tools.operations.provisioning.key_digests import key_digests
+from services.tools.operations.provisioning.key_digests import DIGESTS_FILE, key_digests
 from services.tools.operations.provisioning.postgres_roles import create_roles_sql
 from services.tools.operations.provisioning.private_files import (
     PRIVATE,
@@ -224,7 +224,7 @@ class SecretsFolder:
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
         self._write_if_changed("postgres_roles.sql", STORE_UID, create_roles_sql(passwords))
-        self._write_if_changed("key_digests", APPLICATION_UID, key_digests(self.folder / FOUNDING))
+        self._write_if_changed(DIGESTS_FILE, APPLICATION_UID, key_digests(self.folder / FOUNDING))
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 

@@ -37,7 +37,7 @@ from thidua.signing import SigningKey, sign
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
-from thidua.tlog.tiles import CHECKPOINT, TileFolder, check_levels, read_inside
+from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, check_levels, read_inside
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -124,8 +124,12 @@ def final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
     return checkpoint
 
 
-def check_merkle_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
-    """Verify the archive's files against a checkpoint and return them; raise :class:`ArchiveFaultError` on a mismatch."""
+def check_merkle_tree(folder: Path, checkpoint: Checkpoint, after: int = 0) -> TileFolder:
+    """
+    Verify the archive's files against a checkpoint and return them; raise :class:`ArchiveFaultError` on a mismatch.
+
+    Of the entries up to position *after*, only the hashes are checked, except in the file that this position is in.
+    """
     files = TileFolder(folder, checkpoint.size)
     check_levels(files)
     if files.root() != checkpoint.root:
@@ -134,7 +138,7 @@ def check_merkle_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
             english("the root of the tiles", vi_alone="gốc của cây băm"),
             english("another", vi_alone="giá trị khác"),
         )
-    for position, raw in files.entries():
+    for position, raw in files.entries(after - after % WIDTH):
         if leaf_hash(raw) != files.leaf(position):
             raise ArchiveFaultError(
                 english(f"position {position}", vi_alone=f"vị trí {position}"),
