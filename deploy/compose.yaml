@@ -419,6 +419,8 @@ services:
     cpu_shares: 128
     volumes:
       - alerts:/alerts
+      # Verification rebuilds the read models here, because SQLite cannot write to a network share.
+      - scratch:/var/tmp
       - archive:/archive:ro
       - evidence:/evidence:ro
       # The status lists the damaged files that are kept in these two.
@@ -693,6 +695,7 @@ volumes:
   evidence: {}
   notifications: {}
   alerts: {}
+  scratch: {}
   vault: {}
   damaged: {}
   prometheus-data: {}

@@ -27,6 +27,7 @@ from tests.deploy.plain_compose import prove_plain_compose
 from tests.deploy.profiles import prove_profiles
 from tests.deploy.recoveries import prove_recoveries
 from tests.deploy.second_checkout import prove_second_checkout
+from tests.deploy.silent_share import prove_silent_share
 from tests.deploy.stack import Stack
 from tests.deploy.steps import Steps
 from tests.deploy.upgrading import prove_upgrade
@@ -44,6 +45,7 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
     "recoveries": partial(prove_recoveries, release="f96114f7"),
     "named-faults": prove_named_faults,
+    "silent-share": prove_silent_share,
     "first-hour": prove_first_hour,
     "profiles": prove_profiles,
     "plain-compose": prove_plain_compose,

@@ -247,7 +247,7 @@ def test_every_stop_includes_every_profile(tmp_path, options):
 
 @pytest.mark.parametrize(("project", "warns"), [("thidua", True), ("thidua-example-8180", False)])
 def test_an_ignored_override_file_is_named_except_by_the_example(tmp_path, project, warns):
-    private = shutil.ignore_patterns("secrets", "*backup*", "example-data", ".env")
+    private = shutil.ignore_patterns("secrets", "*backups", "backup-keys", "example-data", ".env")
     deploy = shutil.copytree(DEPLOY, tmp_path / "deploy", ignore=private)
     (tmp_path / "compose.override.yaml").touch()
 
