@@ -1,0 +1,159 @@
+"""An office's backups on a share: confirmation, backups, rotation, a silent server, a lost mount and a restore."""
+
+import json
+import shutil
+import time
+from datetime import timedelta
+
+import httpx
+
+from services.tools.backup.retention import BackupName
+from services.tools.caretaker.backup_state import WORK_FOLDER
+from tests.notifications.receivers import webhook_receiver
+from tests.tools.serve.recovery import record_new_unit, root_publisher
+from tests.tools.serve.running import IDENTITY, Served, entry, succeeded
+from thidua.testing.waiting import wait_until
+
+BACKUPS = 5
+ALERT_SECONDS = 300
+
+
+def prove_share(machine, steps):
+    served = machine.served
+    with webhook_receiver() as alerts:
+        with steps.step("start"):
+            _configure(machine, alerts.url)
+            served.start(*IDENTITY, "--access", "public")
+            served.wait_until_verifiable(1)
+        with steps.step("confirmation"):
+            _confirm(machine)
+        with steps.step(f"{BACKUPS} backups with events between them"):
+            _back_up_and_rotate(machine)
+        with steps.step("an extra backup"):
+            _wait_for_extra_backup(machine, _record(served))
+        with steps.step("a silent server") as notes:
+            notes.append(f"alert after {_meet_silence(machine, alerts):.0f} s")
+        with steps.step("a missing mount"):
+            _lose_mount(machine)
+    with steps.step("a restore from the share"):
+        _restore(machine)
+
+
+def _configure(machine, alert_url):
+    data = machine.served.data
+    (data / "secrets").mkdir(parents=True, mode=0o700)
+    (data / "settings.env").write_text(
+        f"THIDUA_BACKUP_DIR={machine.backups.path}\n"
+        "THIDUA_BACKUP_RESERVE=1MiB\n"
+        "THIDUA_BACKUP_EXTRA_MINUTES=0.1\n"
+    )
+    (data / "secrets" / "alerts.toml").write_text(
+        f'[webhooks.test]\nurl = "{alert_url}"\nsecrets = ["whsec_{"A" * 44}"]\n'
+    )
+    machine.give(data)
+
+
+def _record(served):
+    return record_new_unit(served.url, root_publisher(served))
+
+
+def _confirm(machine):
+    if machine.is_compose:
+        succeeded(machine.served.admin("backups", "try-folder"))
+    confirmed = machine.as_operator("backups", "confirm-folder", "--place", "NAS")
+    assert f"({machine.share.kind})" in succeeded(confirmed), confirmed.stdout
+    assert "Warning" not in confirmed.stderr, confirmed.stderr
+    keys = machine.work / "keys"
+    secrets = machine.served.data / "secrets"
+    succeeded(machine.as_operator("backups", "copy-keys", keys, "--secrets", secrets))
+    succeeded(machine.as_operator("backups", "confirm-copy", keys, "--place", "Két sắt"))
+
+
+def _back_up_and_rotate(machine):
+    folder = machine.backups
+    for number in range(BACKUPS):
+        position = _record(machine.served)
+        succeeded(machine.served.admin("backups", "run"))
+        newest = folder.names()[-1]
+        assert folder.read_manifest(newest).log.position >= position
+        if number == 1:
+            first = folder.names()[0]
+            expired = BackupName(first.made - timedelta(days=40), first.series)
+            (folder.path / str(first)).rename(folder.path / str(expired))
+    assert expired not in folder.names()
+    assert (folder.path / str(newest) / "configuration" / "founded.json").stat().st_nlink > 1
+    succeeded(machine.as_operator("backup", machine.point / "manual"))
+    succeeded(machine.as_operator("backup", machine.point / "manual", "--check"))
+
+
+def _wait_for_extra_backup(machine, position):
+    def is_backed_up():
+        if (machine.backups.path / WORK_FOLDER).exists():
+            return False
+        for marker in machine.backups.path.glob("*.extra.json"):
+            saved = json.loads(marker.read_bytes())
+            if saved["position"] >= position:
+                return saved
+        return None
+
+    saved = wait_until(is_backed_up, lambda: machine.served.admin("status").stdout)
+    assert saved["proof"] == "tree"
+
+
+def _meet_silence(machine, alerts):
+    """Return the seconds until the alert. Meanwhile, events are recorded and the system is started again."""
+    served = machine.served
+    alerts.requests.clear()
+    with machine.silent():
+        began = time.monotonic()
+        _record(served)
+        while not any(b"folder does not answer" in alert.body for alert in alerts.requests):
+            assert time.monotonic() - began < ALERT_SECONDS, "no alert was sent"
+            status = served.admin("status")
+            assert "folder does not answer" in status.stdout, status.stdout
+        seconds = time.monotonic() - began
+        caretaker = served.child("caretaker")
+        threads = caretaker.num_threads()
+        [port] = (one.laddr.port for one in caretaker.net_connections() if one.status == "LISTEN")
+        for _ in range(50):
+            assert "thidua_backup_problems 1" in httpx.get(f"http://127.0.0.1:{port}/metrics").text
+        assert caretaker.num_threads() < threads + 25
+        served.process.terminate()
+        served.process.wait()
+        assert "folder does not answer" in served.start()
+        _record(served)
+    wait_until(lambda: served.admin("backups", "run").returncode == 0, "a backup")
+    wait_until(
+        lambda: served.admin("status").returncode == 0, lambda: served.admin("status").stdout
+    )
+    return seconds
+
+
+def _lose_mount(machine):
+    machine.unmount()
+    for refused in (
+        machine.served.admin("status"),
+        machine.served.admin("backups", "run"),
+        machine.as_operator("backup", machine.point / "hidden"),
+    ):
+        said = refused.stdout + refused.stderr
+        assert (refused.returncode, "mount is missing" in said) == (1, True), said
+    assert not list(machine.point.iterdir())
+    machine.mount()
+
+
+def _restore(machine):
+    served = machine.served
+    position = _record(served)
+    recorded = entry(served.url, position)
+    _wait_for_extra_backup(machine, position)
+    served.kill_all()
+    backup = machine.backups.path / str(machine.backups.names()[-1])
+    with Served(machine.work, "restored") as restored:
+        shutil.copytree(machine.work / "keys", restored.data / "secrets")
+        machine.give(restored.data)
+        said = succeeded(restored.admin("restore", backup, "--verify", "--reason", "Hỏng máy cũ"))
+        assert "equal" in said, said
+        restored.start()
+        assert entry(restored.url, position) == recorded
+        assert _record(restored) > position
