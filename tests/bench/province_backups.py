@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import os
+import shutil
+import statistics
+import subprocess
 import sys
 import time
-from contextlib import closing
+from contextlib import ExitStack, closing, contextmanager
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.archive.store import Archive
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.manifest import ARCHIVE
+from services.tools.backup.retention import BackupName
 from services.tools.backup.rotation import KEPT_EXTRAS
 from services.tools.caretaker.backup_settings import BUCKET_URL
 from services.tools.caretaker.extra_rules import last_duration
@@ -34,11 +39,10 @@ from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
     from datetime import datetime
     from pathlib import Path
 
-    from services.tools.backup.retention import BackupName
     from services.tools.scenarios.format import Scenario
     from tests.bench.caretakers import Installation
     from tests.bench.figures import Report
@@ -48,6 +52,8 @@ MOST_LAG_SECONDS: Final = 300
 MOST_CPU_PERCENT: Final = 20
 MOST_LATE_GROWTH: Final = 0.1
 """The limit of the folder's growth after rotation has begun, relative to what one backup added before."""
+EARLIER_DAYS: Final = (1, 2, 3, 4, 5, 6, 10, 17, 21)
+"""The ages of the nightly backups beside the newest. With three extra ones, 13 backups are kept."""
 _TIMEOUT_SECONDS: Final = 3_600
 _POLL_SECONDS: Final = 1
 _BLOCK_BYTES: Final = 512
@@ -72,6 +78,7 @@ class Copy(NamedTuple):
     at: float
     backup_seconds: float
     total_seconds: float
+    cpu_seconds: float
     space: Space
     backups: int
 
@@ -100,9 +107,20 @@ class _Registrar:
 
 
 def measure_province(
-    report: Report, data: Path, bucket_url: str, clusters: int, files: int, backups: int
-) -> None:
-    """Record an event a minute until the bucket has received some extra *backups*, and wait for the last event."""
+    report: Report,
+    data: Path,
+    bucket_url: str,
+    clusters: int,
+    files: int,
+    backups: int,
+    *,
+    with_busy_cores: bool = False,
+) -> float:
+    """
+    Record an event a minute until the bucket has received some extra *backups*, and wait for the last event.
+
+    Return the median CPU time of an extra backup with its upload. *with_busy_cores* adds one event under full load.
+    """
     scenario = province_scenario(clusters)
     publisher = _install(DataFolder(data), scenario, bucket_url)
     end = scenario.lines[-1].arrival_time
@@ -121,6 +139,7 @@ def measure_province(
         manifest = bucket.read_manifest(regular)
         report.add("backups of a province", "entries", [manifest.log.position])
         report.add("… size of one", "MB", [manifest.total_bytes / 1e6])
+        _add_earlier_backups(installation, bucket, regular)
         registrar = _Registrar(publisher, door, end)
         # The caretaker's rest after its start would lower its share of the CPU.
         let_run(installation.root, max(0, installation.awake_at - time.monotonic()))
@@ -129,9 +148,37 @@ def measure_province(
         began = time.monotonic()
         copies = _record_steadily(installation, registrar, bucket, backups)
         share = (tree_cpu_seconds(installation.caretaker) - cpu) / (time.monotonic() - began)
-    _report_times(report, registrar.receipts, copies)
+        receipts = [*registrar.receipts]
+        if with_busy_cores:
+            with _busy_cores():
+                [*_, copy] = _record_steadily(installation, registrar, bucket, 0)
+            lag = copy.at - registrar.receipts[-1].at
+            report.add("receipt to bucket with every core busy", "s", [lag])
+    _report_times(report, receipts, copies)
     report.add("CPU of the caretaker", "% of a core", [100 * share], at_most=MOST_CPU_PERCENT)
     _report_folder(report, before, copies)
+    return statistics.median(copy.cpu_seconds for copy in copies)
+
+
+def _add_earlier_backups(
+    installation: Installation, bucket: BackupBucket, newest: BackupName
+) -> None:
+    """Fill the folder and the bucket as three weeks without a change would."""
+    folder = installation.backups.path
+    for days in EARLIER_DAYS:
+        name = BackupName(newest.made - timedelta(days=days), newest.series)
+        shutil.copytree(folder / str(newest), folder / str(name), copy_function=os.link)
+        bucket.upload(folder / str(name), name)
+
+
+@contextmanager
+def _busy_cores() -> Iterator[None]:
+    """Keep every core busy with a process of normal priority."""
+    with ExitStack() as stack:
+        for _ in range(os.cpu_count() or 1):
+            process = stack.enter_context(subprocess.Popen([sys.executable, "-c", "while 1: pass"]))
+            stack.callback(process.kill)
+        yield
 
 
 def _install(folder: DataFolder, scenario: Scenario, bucket_url: str) -> Publisher:
@@ -188,6 +235,7 @@ def _observe_copy(installation: Installation, bucket: BackupBucket, name: Backup
         at,
         schedule.extra_tasks["extra-backup"].seconds,
         last_duration(schedule).total_seconds(),
+        sum(state.cpu_seconds for state in schedule.extra_tasks.values()),
         _measure_space(installation.backups.path),
         len(installation.backups.names()),
     )
@@ -214,6 +262,7 @@ def _report_times(report: Report, receipts: list[Receipt], copies: list[Copy]) -
     report.add("… the worst", "s", [max(lags)], at_most=MOST_LAG_SECONDS)
     report.add("an extra backup", "s", [copy.backup_seconds for copy in copies])
     report.add("… with its upload", "s", [copy.total_seconds for copy in copies])
+    report.add("… CPU time of both", "s", [copy.cpu_seconds for copy in copies])
 
 
 def _report_folder(report: Report, before: Space, copies: list[Copy]) -> None:
