@@ -155,7 +155,7 @@ def provision(
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
     from services.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
-    from services.tools.backup.reaching import FolderSilentError, reach  # noqa: PLC0415 - as above
+    from services.tools.operations.health.reaching import FolderSilentError, reach  # noqa: PLC0415 - as above
     from services.tools.operations.provisioning.failover_settings import check_failover_settings  # noqa: PLC0415 - as above
     from services.tools.operations.provisioning.replication import Hosts  # noqa: PLC0415 - as above
     from services.tools.operations.provisioning.secrets_folder import (  # noqa: PLC0415 - as above

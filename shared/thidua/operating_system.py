@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import sys
+import time
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final
 
@@ -15,6 +17,8 @@ _BINARY_FLAG: Final = getattr(os, "O_BINARY", 0)
 """The binary mode flag. Without it, Windows opens descriptors in text mode and writes each line feed as CRLF."""
 _UNTRUSTED_FLAGS: Final = getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)
 """The flags that avoid following symlinks and blocking on pipes. Windows has neither, so callers check what they opened."""
+_SMB_PAUSES: Final = (0.5, 1.0, 2.0)
+"""Linux keeps a file on an SMB share open for a second after its use, and meanwhile refuses its other hard links."""
 _PRIVATE_FOLDER: Final = 0o700
 _PRIVATE_FILE: Final = 0o600
 _SAMPLE_CHARACTERS: Final = "ếởữđ–…"
@@ -23,7 +27,15 @@ _SAMPLE_CHARACTERS: Final = "ếởữđ–…"
 
 def open_untrusted(path: Path) -> int:
     """Open an untrusted file for reading, without following symlinks, and return its descriptor."""
-    return os.open(path, os.O_RDONLY | _BINARY_FLAG | _UNTRUSTED_FLAGS)
+    flags = os.O_RDONLY | _BINARY_FLAG | _UNTRUSTED_FLAGS
+    for pause in _SMB_PAUSES if sys.platform == "linux" else ():
+        try:
+            return os.open(path, flags)
+        except OSError as error:
+            if error.errno != errno.EINVAL:
+                raise
+        time.sleep(pause)
+    return os.open(path, flags)
 
 
 def open_private(path: Path, *, new: bool = False) -> int:

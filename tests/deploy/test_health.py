@@ -231,6 +231,7 @@ def test_a_process_is_asked_where_it_was_said_else_by_its_name_inside_compose() 
     assert (given["door"], given["units"]) == ("http://there:1", "http://units:8000")
 
 
+@pytest.mark.real_clock
 def test_the_screen_of_a_machine_where_nothing_runs_asks_for_a_person_and_can_be_read_by_machines(
     tmp_path: Path,
 ) -> None:

@@ -7,6 +7,7 @@ from datetime import timedelta
 
 import httpx
 
+from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.backup.retention import BackupName
 from services.tools.caretaker.backup_state import WORK_FOLDER
 from tests.notifications.receivers import webhook_receiver
@@ -81,6 +82,10 @@ def _back_up_and_rotate(machine):
             expired = BackupName(first.made - timedelta(days=40), first.series)
             (folder.path / str(first)).rename(folder.path / str(expired))
     assert expired not in folder.names()
+    # This reads the same files through one backup after another.
+    oldest = folder.names()[0]
+    warning = describe_newer_backup(folder.path / str(oldest), folder.read_manifest(oldest))
+    assert f"reaches entry {position}." in warning, warning
     assert (folder.path / str(newest) / "configuration" / "founded.json").stat().st_nlink > 1
     succeeded(machine.as_operator("backup", machine.point / "manual"))
     succeeded(machine.as_operator("backup", machine.point / "manual", "--check"))

@@ -47,11 +47,11 @@ from services.tools.backup.manifest import (
     Manifest,
     ManifestFingerprints,
 )
-from services.tools.backup.reaching import real_path
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import contains_credentials
 from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
+from services.tools.operations.health.reaching import real_path
 from services.tools.operations.provisioning.secret_mounts import MOUNTS
 from services.tools.operations.recovery.restore_log import archive_folder, check_merkle_tree
 from thidua._language import both, concat

@@ -13,9 +13,9 @@ import os
 from pathlib import Path
 from typing import Final
 
-from services.tools.backup.reaching import reach
 from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
 from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.health.reaching import reach
 from services.tools.operations.suggestions import operator_command, restart_after_mounting
 from thidua._language import both, concat
 from thidua._os_errors import os_reason

@@ -28,7 +28,6 @@ from services.tools.backup.manifest import (
     read_keys_manifest,
     read_manifest,
 )
-from services.tools.backup.reaching import FolderSilentError, reach
 from services.tools.backup.retention import BackupName, oldest_first
 from services.tools.caretaker.backup_folder import BackupFolder, BackupRunningError
 from services.tools.caretaker.backup_scheduler import BackupScheduler
@@ -49,6 +48,7 @@ from services.tools.caretaker.folder_commands import (
 )
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import RECORD
+from services.tools.operations.health.reaching import FolderSilentError, reach
 from services.tools.operations.keys.root_key import warn_if_copy_lacks_root_key
 from services.tools.operations.log.log_commands import HOME, Home, exit_on_error
 from services.tools.operations.provisioning.key_digests import (

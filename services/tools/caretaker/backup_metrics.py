@@ -9,8 +9,8 @@ from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 from services.tools.backup.destination import WrongFolderError
-from services.tools.backup.reaching import FolderSilentError
 from services.tools.caretaker.backup_status import read_folder
+from services.tools.operations.health.reaching import FolderSilentError
 from thidua.clock import WallClock, parse_instant
 
 if TYPE_CHECKING:

@@ -20,7 +20,6 @@ from services.tools.backup.destination import (
 )
 from services.tools.backup.history import History, LogEnd
 from services.tools.backup.marker import read_backup_marker
-from services.tools.backup.reaching import FolderSilentError, reach
 from services.tools.backup.retention import BackupName
 from services.tools.backup.rotation import KEPT_EXTRAS, select_expired, select_superseded
 from services.tools.caretaker.backup_folder import BackupFolder, BackupRunningError
@@ -45,6 +44,7 @@ from services.tools.caretaker.task_process import TaskFailedError, TaskRunner, c
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.backup_marker import FILE as MARKER_FILE
 from services.tools.operations.health.backup_marker import read_marker
+from services.tools.operations.health.reaching import FolderSilentError, reach
 from thidua._language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 

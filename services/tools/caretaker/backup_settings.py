@@ -8,8 +8,8 @@ from typing import Annotated, Final, Self
 
 from pydantic import ByteSize, Field, SecretStr
 
-from services.tools.backup.reaching import QUICK_SECONDS, real_path
 from services.tools.backup.retention import Retention
+from services.tools.operations.health.reaching import QUICK_SECONDS, real_path
 from thidua._language import both, concat
 from thidua.errors import SettingsError
 from thidua.service._bucket import BucketAddress

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from services.tools.backup.destination import WrongFolderError, is_confirmed
-from services.tools.backup.reaching import QUICK_SECONDS, FolderSilentError, reach
 from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_rules import assess_backups, warn_of_retention
 from services.tools.caretaker.backup_state import (
@@ -29,6 +28,7 @@ from services.tools.operations.health.backup_report import (
     ExtraBackups,
     Uncopied,
 )
+from services.tools.operations.health.reaching import QUICK_SECONDS, FolderSilentError, reach
 from services.tools.operations.provisioning.key_digests import key_digests
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat, message_of

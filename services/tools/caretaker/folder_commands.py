@@ -8,7 +8,6 @@ import typer
 
 from services.tools.backup.destination import check_owner, is_confirmed
 from services.tools.backup.mounts import Mount, find_mount
-from services.tools.backup.reaching import reach
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.folder_trial import try_folder
 from services.tools.caretaker.off_machine import (
@@ -17,6 +16,7 @@ from services.tools.caretaker.off_machine import (
     withdraw_confirmation,
 )
 from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.health.reaching import reach
 from services.tools.operations.log.log_commands import HOME, Home, exit_on_error
 from services.tools.operations.suggestions import PLACE_WORDINGS, operator_command
 from thidua._language import both, concat, labelled

@@ -6,7 +6,7 @@ import asyncio
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.backup.reaching import start_thread
+from services.tools.operations.health.reaching import start_thread
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine

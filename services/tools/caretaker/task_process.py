@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Final
 
 import structlog
 
-from services.tools.backup.reaching import start_thread
+from services.tools.operations.health.reaching import start_thread
 from thidua._language import both, concat
 from thidua._temporary import temporary_folder
 from thidua.cli._terminal import LANGUAGE_VARIABLE

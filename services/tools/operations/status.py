@@ -41,6 +41,7 @@ from services.tools.operations.health.entry_points import (
     probe_entry_point,
 )
 from services.tools.operations.health.parked import fetch_parked_entries, read_parked_entries
+from services.tools.operations.health.reaching import FolderSilentError, reach
 from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.provisioning.key_digests import refresh_key_digests
 from services.tools.operations.suggestions import DIRECT, Installation
@@ -151,7 +152,7 @@ class HealthPoller:
                 )
             )
         now = WallClock().now_ms() / 1000
-        last = None if self.marker is None else read_marker(self.marker)
+        last, backup_hours = _read_last_backup(self.marker, now)
         figures = {
             process: parse_metrics(page.text)
             for process, answer in metrics.items()
@@ -171,7 +172,7 @@ class HealthPoller:
             if parked_page is None
             else len(parked_page["data"]),
             now=now,
-            backup_hours=_backup_age_hours(self.marker, last, now),
+            backup_hours=backup_hours,
             backup_asked=self.marker is not None,
             backup=Backup.from_marker(last),
             ways=tuple(ways),
@@ -524,11 +525,20 @@ def _get_json(http: httpx.Client, url: str | None, path: str) -> dict[str, Any] 
     return dict(answer.json()) if answer is not None and answer.is_success else None
 
 
-def _backup_age_hours(marker: Path | None, last: BackupMarker | None, now: float) -> float | None:
-    if marker is None or not marker.exists():
-        return None
-    created = marker.stat().st_mtime if last is None else to_ms(parse_instant(last.made)) / 1000
-    return max(0.0, now - created) / HOUR
+def _read_last_backup(marker: Path | None, now: float) -> tuple[BackupMarker | None, float | None]:
+    """Return the content of a marker file and its backup's age in hours, as far as they can be known."""
+    if marker is None:
+        return None, None
+    try:
+        last, created = reach(marker.parent, lambda: (read_marker(marker), marker.stat().st_mtime))
+    except (OSError, FolderSilentError):
+        return None, None
+    if last is not None:
+        created = to_ms(parse_instant(last.made)) / 1000
+    # A date in the future would pass for a fresh backup until it arrives.
+    if created > now + HOUR:
+        return last, None
+    return last, max(0.0, now - created) / HOUR
 
 
 def _describe_count(report: HealthReport, count: int | None) -> str:

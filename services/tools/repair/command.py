@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from services.tools.backup.encrypted_keys import open_keys_copy
-from services.tools.backup.reaching import reach
 from services.tools.operations.health.damage import damage_folders
+from services.tools.operations.health.reaching import reach
 from services.tools.operations.log.log_commands import exit_on_error
 from services.tools.operations.recovery.restore_log import validate_reason
 from services.tools.repair.databases import check_vault

@@ -6,9 +6,9 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from services.tools.backup.destination import WrongFolderError, require_folder
-from services.tools.backup.reaching import FolderSilentError
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
+from services.tools.operations.health.reaching import FolderSilentError
 from services.tools.repair import archive_files, configuration, databases
 from services.tools.repair.inessential import check_usage_records, find_warnings
 from services.tools.repair.redis_files import check_redis_files

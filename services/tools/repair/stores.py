@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from services.archive.store import ArchiveLockedError, SealedLog
-from services.tools.backup.reaching import FolderSilentError, reach
 from services.tools.backup.retention import oldest_first, parse_backup_names
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import DAMAGED
+from services.tools.operations.health.reaching import FolderSilentError, reach
 from services.tools.operations.provisioning.private_files import PRIVATE
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
 from services.tools.operations.stores.partition import configured_names

@@ -1,11 +1,15 @@
 """A backup shares unchanged files with the previous one, and leaves a reserve of disk space."""
 
+import errno
+import os
 import shutil
 from types import SimpleNamespace
 
 import pytest
 
 from services.tools.backup.atomic_folder import AtomicFolderWriter, DiskSpaceError, DiskUse
+from thidua import operating_system
+from thidua.tlog.tiles import read_inside
 
 
 @pytest.mark.parametrize(
@@ -31,3 +35,20 @@ def test_shared_files_need_no_space_and_the_reserve_is_not_used(tmp_path, monkey
         draft.check_space_for_copies({"known": source})
         with pytest.raises(DiskSpaceError):
             draft.check_space_for_copies({"unknown": source})
+
+
+def test_a_file_whose_other_link_is_still_open_on_an_smb_share_is_read_after_a_pause(
+    tmp_path, monkeypatch
+):
+    def refuse_until_pause(path, flags):
+        if not pauses:
+            raise OSError(errno.EINVAL, "Invalid argument")
+        return real_open(path, flags)
+
+    (tmp_path / "tile").write_bytes(b"hashes")
+    pauses = []
+    real_open = os.open
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "open", refuse_until_pause)
+        patch.setattr(operating_system, "time", SimpleNamespace(sleep=pauses.append))
+        assert read_inside(tmp_path, "tile", 10) == b"hashes"

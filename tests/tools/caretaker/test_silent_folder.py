@@ -8,13 +8,13 @@ from contextlib import contextmanager
 import pytest
 from prometheus_client import CollectorRegistry
 
-from services.tools.backup import reaching
-from services.tools.backup.reaching import FolderSilentError, reach
 from services.tools.caretaker import backup_status, own_thread
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_status import BackupStatus
 from services.tools.caretaker.own_thread import run_in_own_thread
+from services.tools.operations.health import reaching
 from services.tools.operations.health.damage import DamagedDataError
+from services.tools.operations.health.reaching import FolderSilentError, reach
 from services.tools.operations.suggestions import DIRECT
 from services.tools.repair.start import check_files
 from services.tools.repair.stores import Stores
