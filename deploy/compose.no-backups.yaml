@@ -1,8 +1,12 @@
 # Added by deploy/up and deploy/admin while THIDUA_BACKUPS does not answer, because Docker would wait for it for ever.
-# An empty, read-only folder takes its place, so the backups fail and are reported.
+# An empty, read-only volume takes its place, so the backups fail and are reported. A mount without a source would not
+# do: Compose keeps a recreated container's former one.
 services:
   caretaker:
-    volumes: [{type: tmpfs, target: /backups/scheduled, read_only: true}]
+    volumes: ["nothing:/backups/scheduled:ro"]
   provision: &both
-    volumes: [{type: tmpfs, target: /backups, read_only: true}]
+    volumes: ["nothing:/backups:ro"]
   operator: *both
+
+volumes:
+  nothing: {}
