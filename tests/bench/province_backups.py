@@ -135,7 +135,8 @@ def measure_province(
         closing(DoorClient(site_url(data))) as door,
         closing(BackupBucket(BucketAddress.parse(bucket_url, BUCKET_URL))) as bucket,
     ):
-        [regular] = bucket.names()
+        # While a large log starts, the caretaker makes a backup of its own.
+        regular = bucket.names()[-1]
         manifest = bucket.read_manifest(regular)
         report.add("backups of a province", "entries", [manifest.log.position])
         report.add("… size of one", "MB", [manifest.total_bytes / 1e6])
