@@ -26,7 +26,7 @@ def prove_silent_share(stack, steps):
             _expect(stack, "status", 1, "the backup folder does not answer")
             _expect(stack, "log invite", 0, "/tham-gia")
             stack.up()
-            register(stack, stack.root_key(), "A")
+            register(stack, stack.root_key(), "LCA")
             _expect(stack, "status", 1, "no backup can be made")
         with steps.step("make up resumes the backups"):
             stack.up()
