@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from unittest.mock import patch
 
+import httpx
 import yaml
 
 from services.tools.caretaker.backup_folder import BackupFolder
@@ -18,6 +19,7 @@ from services.tools.serve.settings import operator_environment
 from tests.support.paths import ROOT
 from tests.tools.serve import running
 from tests.tools.serve.running import Served
+from thidua.testing.waiting import PATIENCE
 
 LAYOUTS = ("serve", "compose")
 PROGRAM = running.THIDUA
@@ -123,13 +125,25 @@ class Machine:
 
     def as_operator(self, *arguments):
         """Run a command that Compose runs in the container ``operator``."""
-        if not self.is_compose:
-            return self.served.admin(*arguments)
-        # "thidua admin" refuses another user's data folder, so root gets the variables that it would set.
+        return self._run("operator", arguments)
+
+    def as_caretaker(self, *arguments):
+        return self._run("caretaker", arguments)
+
+    def ask_caretaker(self, path):
+        caretaker = self.served.child("caretaker")
+        [port] = (one.laddr.port for one in caretaker.net_connections() if one.status == "LISTEN")
+        return httpx.get(f"http://127.0.0.1:{port}{path}", timeout=PATIENCE)
+
+    def _run(self, container, arguments):
+        # "thidua admin" refuses another user's data folder, so the command gets the variables that it would set.
         addresses = dict.fromkeys(["door", "reporting"], self.served.url)
         variables = os.environ | operator_environment(DataFolder(self.served.data), addresses)
+        # The vault's backups do not go to the share.
+        del variables["THIDUA_VAULT_URL"]
+        user = as_container(container) if self.is_compose else []
         return subprocess.run(
-            [*as_container("operator"), PROGRAM, *map(str, arguments)],
+            [*user, PROGRAM, *map(str, arguments)],
             env=variables,
             cwd=self.work,
             capture_output=True,

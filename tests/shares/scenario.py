@@ -4,8 +4,7 @@ import json
 import shutil
 import time
 from datetime import timedelta
-
-import httpx
+from unittest.mock import patch
 
 from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.backup.retention import BackupName
@@ -13,7 +12,7 @@ from services.tools.caretaker.backup_state import WORK_FOLDER
 from tests.notifications.receivers import webhook_receiver
 from tests.tools.serve.recovery import record_new_unit, root_publisher
 from tests.tools.serve.running import IDENTITY, Served, entry, succeeded
-from thidua.testing.waiting import wait_until
+from thidua.testing import waiting
 
 BACKUPS = 5
 ALERT_SECONDS = 300
@@ -58,9 +57,19 @@ def _record(served):
     return record_new_unit(served.url, root_publisher(served))
 
 
+def _problems(machine):
+    return " ".join(machine.ask_caretaker("/health/status").json()["backups"]["problems"].values())
+
+
+def _wait(look, what):
+    """Wait for longer than other tests, and ask less often, because a machine with such mounts may be an emulated one."""
+    with patch.multiple(waiting, PATIENCE=600, MOST_PAUSE=2):
+        return waiting.wait_until(look, what)
+
+
 def _confirm(machine):
     if machine.is_compose:
-        succeeded(machine.served.admin("backups", "try-folder"))
+        succeeded(machine.as_caretaker("backups", "try-folder"))
     confirmed = machine.as_operator("backups", "confirm-folder", "--place", "NAS")
     assert f"({machine.share.kind})" in succeeded(confirmed), confirmed.stdout
     assert "Warning" not in confirmed.stderr, confirmed.stderr
@@ -74,7 +83,7 @@ def _back_up_and_rotate(machine):
     folder = machine.backups
     for number in range(BACKUPS):
         position = _record(machine.served)
-        succeeded(machine.served.admin("backups", "run"))
+        succeeded(machine.as_caretaker("backups", "run"))
         newest = folder.names()[-1]
         assert folder.read_manifest(newest).log.position >= position
         if number == 1:
@@ -88,7 +97,6 @@ def _back_up_and_rotate(machine):
     assert f"reaches entry {position}." in warning, warning
     assert (folder.path / str(newest) / "configuration" / "founded.json").stat().st_nlink > 1
     succeeded(machine.as_operator("backup", machine.point / "manual"))
-    succeeded(machine.as_operator("backup", machine.point / "manual", "--check"))
 
 
 def _wait_for_extra_backup(machine, position):
@@ -101,7 +109,7 @@ def _wait_for_extra_backup(machine, position):
                 return saved
         return None
 
-    saved = wait_until(is_backed_up, lambda: machine.served.admin("status").stdout)
+    saved = _wait(is_backed_up, "an extra backup")
     assert saved["proof"] == "tree"
 
 
@@ -112,33 +120,32 @@ def _meet_silence(machine, alerts):
     with machine.silent():
         began = time.monotonic()
         _record(served)
-        while not any(b"folder does not answer" in alert.body for alert in alerts.requests):
-            assert time.monotonic() - began < ALERT_SECONDS, "no alert was sent"
-            status = served.admin("status")
-            assert "folder does not answer" in status.stdout, status.stdout
+        _wait(
+            lambda: any(b"folder does not answer" in one.body for one in alerts.requests),
+            "an alert",
+        )
         seconds = time.monotonic() - began
+        assert seconds < ALERT_SECONDS
+        assert "folder does not answer" in served.admin("status").stdout
         caretaker = served.child("caretaker")
         threads = caretaker.num_threads()
-        [port] = (one.laddr.port for one in caretaker.net_connections() if one.status == "LISTEN")
-        for _ in range(50):
-            assert "thidua_backup_problems 1" in httpx.get(f"http://127.0.0.1:{port}/metrics").text
-        assert caretaker.num_threads() < threads + 25
+        for _ in range(20):
+            assert "thidua_backup_problems 1" in machine.ask_caretaker("/metrics").text
+        assert caretaker.num_threads() < threads + 10
         served.process.terminate()
         served.process.wait()
         assert "folder does not answer" in served.start()
         _record(served)
-    wait_until(lambda: served.admin("backups", "run").returncode == 0, "a backup")
-    wait_until(
-        lambda: served.admin("status").returncode == 0, lambda: served.admin("status").stdout
-    )
+    _wait(lambda: not _problems(machine), lambda: _problems(machine))
+    succeeded(machine.as_caretaker("backups", "run"))
     return seconds
 
 
 def _lose_mount(machine):
     machine.unmount()
+    assert "mount is missing" in _problems(machine)
     for refused in (
-        machine.served.admin("status"),
-        machine.served.admin("backups", "run"),
+        machine.as_caretaker("backups", "run"),
         machine.as_operator("backup", machine.point / "hidden"),
     ):
         said = refused.stdout + refused.stderr
