@@ -13,6 +13,7 @@ import os
 from pathlib import Path
 from typing import Final
 
+from services.tools.backup.mounts import find_mount
 from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.reaching import reach
@@ -37,21 +38,48 @@ class WrongFolderError(RejectError):
 class MountMissingError(WrongFolderError):
     """The backup folder is not the mount that the operator confirmed."""
 
-    def __init__(self, folder: Path, reason: str) -> None:
+    def __init__(self, folder: Path) -> None:
+        confirm = operator_command("backups confirm-folder --place NAS")
         withdraw = operator_command("backups withdraw-folder")
+        restart = restart_after_mounting()
+        fault = both(
+            "không sao lưu được vì ổ sao lưu chưa được gắn",
+            "no backup can be made, because the backups' mount is missing",
+        )
+        advice = both(
+            f"Hãy gắn ổ đó rồi {restart.vi}. Nếu đã thay ổ mới, chạy {confirm}; nếu không dùng nữa, chạy {withdraw}",
+            f"Mount it, then {restart.en}. If it was replaced, run {confirm}; if it is no longer used, run {withdraw}",
+        )
+        if (mount := find_mount(folder)) is not None and mount.is_network_share:
+            fault = both(
+                "không sao lưu được vì thư mục sao lưu trên NAS đã bị chuyển đi, xóa hoặc thay",
+                "no backup can be made, because the backup folder on the NAS was moved, emptied or replaced",
+            )
+            advice = both(
+                f"Hãy tìm thư mục đó, chuyển về chỗ cũ rồi {restart.vi}. Nếu không còn, hoặc muốn dùng thư mục hiện tại, chạy {confirm}",
+                f"Look for it, move it back, then {restart.en}. If it is gone, or to use the present folder, run {confirm}",
+            )
+        marker = both("không có hoặc không khớp", "is missing or differs")
+        super().__init__(concat(fault, f": {folder / MOUNT_MARKER}: ", marker, ". ", advice))
+
+
+class MountUnreadableError(WrongFolderError):
+    """The confirmed mount refuses to be read."""
+
+    def __init__(self, folder: Path, reason: str) -> None:
         restart = restart_after_mounting()
         super().__init__(
             concat(
                 both(
-                    "không sao lưu được vì ổ sao lưu chưa được gắn",
-                    "no backup can be made, because the backups' mount is missing",
+                    "không sao lưu được vì không đọc được ổ sao lưu",
+                    "no backup can be made, because the backups' mount cannot be read",
                 ),
-                f": {folder / MOUNT_MARKER}: ",
+                f": {folder}: ",
                 reason,
                 ". ",
                 both(
-                    f"Hãy gắn ổ đó rồi {restart.vi}. Nếu ổ đã gắn nhưng bị xóa hoặc thay mới, chạy lại backups confirm-folder; nếu không dùng nữa, chạy {withdraw}",
-                    f"Mount it, then {restart.en}. If it is mounted but was emptied or replaced, run backups confirm-folder again; if it is no longer used, run {withdraw}",
+                    f"Hãy kiểm tra NAS có đang chạy không, mật khẩu và quyền của tài khoản có bị đổi không. Nếu vẫn lỗi, tháo ổ (umount), gắn lại rồi {restart.vi}",
+                    f"Check that the NAS is running, and whether its account's password or rights have changed. If the error stays, unmount it, mount it again, then {restart.en}",
                 ),
             )
         )
@@ -100,15 +128,12 @@ def check_folder(home: Path, folder: Path) -> None:
         return
     try:
         marker = (folder / MOUNT_MARKER).read_bytes()
-    except FileNotFoundError:
-        raise MountMissingError(folder, both("không có", "is missing")) from None
+    except (FileNotFoundError, NotADirectoryError):
+        raise MountMissingError(folder) from None
     except OSError as error:
-        raise MountMissingError(folder, os_reason(error)) from None
+        raise MountUnreadableError(folder, os_reason(error)) from None
     if marker != (home / FOLDER_CONFIRMATION).read_bytes():
-        raise MountMissingError(
-            folder,
-            both("không phải tệp mà máy này đã ghi", "is not the one that this machine wrote"),
-        )
+        raise MountMissingError(folder)
 
 
 def check_owner(home: Path, folder: Path) -> None:

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 PRIVATE: Final = 0o700
+MIB: Final = 1 << 20
 
 
 class BackupRunningError(RetryError):
@@ -76,6 +77,19 @@ class BackupFolder:
         for name in set(self.extra_names()) - set(self.names()):
             if name.series == series:
                 extra_marker_path(self.path / str(name)).unlink()
+
+    def describe_shortage(self, reserve: int) -> str | None:
+        """Return a message if the folder's disk has fewer than *reserve* bytes free."""
+        if (free := shutil.disk_usage(self.path).free) >= reserve:
+            return None
+        return concat(
+            f"{self.path}: ",
+            both(
+                f"đĩa còn {free // MIB} MiB, dưới mức dự trữ; hãy dọn chỗ",
+                f"the disk has {free // MIB} MiB free, less than the reserve; free some space",
+            ),
+            f" (THIDUA_BACKUP_RESERVE: {reserve // MIB} MiB)",
+        )
 
     def create(self) -> None:
         self.path.mkdir(mode=PRIVATE, parents=True, exist_ok=True)

@@ -155,8 +155,8 @@ def assess_backups(
         # After a restore, the copy that it was made from counts as stored off the machine.
         warnings["no-backup-yet"] = with_commands(
             both(
-                "máy này chưa sao lưu lần nào; làm ngay",
-                "this machine has made no backup yet; to do it now",
+                "thư mục sao lưu chưa có bản nào của máy này; làm ngay",
+                "the backup folder has no backup of this machine yet; to make one now",
             )
             + ":",
             installation.command(Suggestion.RUN_BACKUPS),

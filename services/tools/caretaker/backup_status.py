@@ -122,6 +122,10 @@ def _read_report(
         installation=installation,
     )
     problems = dict(report.problems)
+    # A task that failed on a full disk may not have been able to record that.
+    if schedule.tasks and (shortage := _read_shortage(scheduler)):
+        summary = both("ổ sao lưu không đủ chỗ", "the backups' disk has no room")
+        problems["backup-disk-full"] = concat(summary, ": ", shortage)
     last_copy = last_copy_time(schedule, now, is_folder_elsewhere=is_folder_elsewhere)
     if waiting_since and last_copy and now - max(waiting_since, last_copy) >= LONGEST_ONLY_HERE:
         problems["only-here"] = both(
@@ -134,6 +138,13 @@ def _read_report(
         "extra": _read_extra_backups(scheduler, schedule),
     }
     return report.model_copy(update=changes)
+
+
+def _read_shortage(scheduler: BackupScheduler) -> str | None:
+    folder = BackupFolder(scheduler.settings.require_backup_dir())
+    if not folder.path.is_dir():
+        return None
+    return folder.describe_shortage(scheduler.settings.backup_reserve)
 
 
 def _read_key_digests(scheduler: BackupScheduler, installation: Installation) -> str:

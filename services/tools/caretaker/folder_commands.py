@@ -8,6 +8,7 @@ import typer
 
 from services.tools.backup.destination import check_owner, is_confirmed
 from services.tools.backup.mounts import Mount, find_mount
+from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.folder_trial import try_folder
 from services.tools.caretaker.off_machine import (
@@ -28,6 +29,10 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 TRIAL_SECONDS: Final = 60.0
+_EARLIER_BACKUPS_ELSEWHERE: Final = both(
+    "Lưu ý: thư mục này chưa có bản sao lưu nào; hãy chạy backups run. Các bản trước ở nơi khác, nếu còn, sẽ không tự hết hạn; hãy xóa sau 30 ngày.",
+    "Warning: this folder has no backup; run backups run. Earlier ones that remain elsewhere will not expire, so delete them after 30 days.",
+)
 
 
 def parse_place(place: str) -> str:
@@ -81,6 +86,8 @@ def confirm_folder(
 
         def confirm() -> tuple[bool, Mount | None]:
             can_share = _try_mount(settings, home)
+            if is_confirmed(home) and not BackupFolder(folder).names():
+                note(_EARLIER_BACKUPS_ELSEWHERE)
             confirm_mount(home, folder, place)
             return can_share, find_mount(folder)
 

@@ -27,7 +27,6 @@ if TYPE_CHECKING:
 
 _SAMPLE: Final = b"thidua\n" * 1000
 _SAMPLE_PATH: Final = "files/sample"
-_MIB: Final = 1 << 20
 _MANUAL: Final = both(
     "Xem docs/vi/mat-may.md, mục Sao lưu lên NAS.",
     "See docs/backup.md, A folder on other hardware.",
@@ -52,15 +51,8 @@ def try_folder(folder: Path, reserve: int) -> bool:
     """
     try:
         _try_lock(folder)
-        if (free := shutil.disk_usage(folder).free) < reserve:
-            raise FolderUnfitError(
-                folder,
-                both(f"chỉ còn {free // _MIB} MiB trống", f"only {free // _MIB} MiB are free"),
-                both(
-                    f"Hãy dọn chỗ, hoặc giảm THIDUA_BACKUP_RESERVE ({reserve // _MIB} MiB).",
-                    f"Free some space, or lower THIDUA_BACKUP_RESERVE ({reserve // _MIB} MiB).",
-                ),
-            )
+        if shortage := BackupFolder(folder).describe_shortage(reserve):
+            raise FolderUnfitError(folder, shortage, _MANUAL)
         with TemporaryDirectory(prefix=".trial-", dir=folder) as name:
             return _try_two_backups(Path(name))
     except OSError as error:

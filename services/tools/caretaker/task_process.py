@@ -39,7 +39,6 @@ TASK_HOURS: Final = 12
 WATCH_SECONDS: Final = 0.25
 EXIT_INVALID: Final = 4
 MAX_REASON_LENGTH: Final = 600
-MIB: Final = 1 << 20
 
 
 class TaskFailedError(ThiduaError):
@@ -101,17 +100,8 @@ class TaskRunner:
         return ended.result()[1].decode(errors="replace")
 
     def _check_reserve(self, folder: BackupFolder | None) -> None:
-        if folder is not None and (free := shutil.disk_usage(folder.path).free) < self.reserve:
-            raise TaskFailedError(
-                concat(
-                    f"{folder.path}: ",
-                    both(
-                        f"đĩa còn {free // MIB} MiB, dưới mức dự trữ",
-                        f"the disk has {free // MIB} MiB free, less than the reserve",
-                    ),
-                    f" (THIDUA_BACKUP_RESERVE: {self.reserve // MIB} MiB)",
-                )
-            )
+        if folder is not None and (shortage := folder.describe_shortage(self.reserve)):
+            raise TaskFailedError(shortage)
 
 
 def cpu_seconds() -> float:

@@ -166,6 +166,14 @@ async def test_expired_backups_are_deleted_even_from_a_full_disk(machine, monkey
     assert "0 MiB free" in machine.report.problems["backup-overdue"]
 
 
+async def test_a_full_disk_fails_the_status_even_if_no_failure_could_be_recorded(
+    machine, monkeypatch
+):
+    await machine.tasks_after()
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=0))
+    assert machine.report.problems.keys() == {"backup-disk-full"}
+
+
 async def test_no_backup_is_named_after_a_series_that_could_not_be_stored(machine, monkeypatch):
     fill_the_disk(monkeypatch)
     assert await machine.tasks_after() == []

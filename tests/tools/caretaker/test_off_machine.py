@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from services.tools.backup import mounts
+from services.tools.backup import destination, mounts
 from services.tools.backup.destination import (
     MountMissingError,
     OtherLogError,
@@ -174,6 +174,23 @@ async def test_the_confirmation_first_tries_what_a_backup_needs(
     assert said in result.output
     assert is_confirmed(machine.home) == (call in {"chmod", "link"}) == (result.exit_code == 0)
     assert not list(machine.folder.glob(".trial-*"))
+
+
+async def test_a_folder_that_was_moved_on_the_share_is_not_called_a_missing_mount(
+    machine, monkeypatch
+):
+    monkeypatch.setattr(destination, "find_mount", lambda _: Mount(machine.root, "cifs", "//nas"))
+    unmount(machine)
+    problem = machine.report.problems["backup-state"]
+    assert "Look for it, move it back" in problem
+    confirmed = machine.command(*problem.rpartition("run thidua backups ")[2].split())
+    assert (confirmed.exit_code, "will not expire" in confirmed.output) == (0, True)
+
+
+async def test_a_mount_that_refuses_to_be_read_is_not_called_missing(machine):
+    (machine.folder / "mount.json").unlink()
+    (machine.folder / "mount.json").mkdir()
+    assert "password or rights" in machine.report.problems["backup-state"]
 
 
 async def test_a_withdrawn_folder_is_used_again_and_counts_as_local(machine):
