@@ -543,6 +543,7 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "The authority can end the term of a chair or deputy (officer-term-ended). The deputy then acts as chair until the seat is filled.",
         ),
     ),
+    11: (),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 
