@@ -12,6 +12,12 @@ from services.ballots.domain.conference.meeting import (
     Conference,
     find_proposals_that_skip_ranking_order,
 )
+from services.ballots.domain.conference.standing import (
+    kind_of,
+    may_review_year,
+    meetings_of_kind,
+    seats_of,
+)
 from services.ballots.domain.event_context import build_event_context
 from services.ballots.domain.judge import available_actions
 from services.ballots.domain.recheck.comparison import published_results, results_by_facts
@@ -40,12 +46,15 @@ from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.early_closing import earliest_closing
 from services.ballots.domain.voting.opening import voter_roll
 from services.ballots.domain.voting.slips import Slip, current_slips
-from thidua.contracts.ballots import ConferenceOpened, Divergence
+from thidua.clock import start_of_local_day
+from thidua.contracts.ballots import ConferenceClosed, ConferenceOpened, Divergence
 from thidua.contracts.base import next_year
 from thidua.contracts.secret_ballots import ElectionDrafted, KeyShareDestroyed
 from thidua.deciding import Recorded
+from thidua.deciding._meetings import MeetingKind, is_by_election, is_put_to_meeting
 from thidua.deciding._officers import officers_on
 from thidua.deciding._opaque_state import OpaqueState, unwrap
+from thidua.deciding._seats import Seat
 from thidua.deciding._steps import step_key
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, TEXT, free_name, hypothetical_event
@@ -79,8 +88,9 @@ __all__ = [
     "end_of_wait",
     "has_results",
     "has_stated_typing_error",
-    "has_unclosed_conference",
+    "is_year_end_under_way",
     "results_that_differ",
+    "seats",
     "trustee_groups",
     "units_awaited",
 ]
@@ -144,8 +154,14 @@ def quota(state: State, subject: str, title: str, now: datetime) -> int | None:
     return context.quota(title)
 
 
-def has_unclosed_conference(state: State, subject: str) -> bool:
-    return any(one.state != "closed" for one in unwrap(state).cycle(subject).conferences.values())
+def seats(state: State, subject: str, day: date) -> list[Seat]:
+    """Return the standing of a cycle's seats on *day*: the chair's, then the deputies'."""
+    return YearEndState(state, subject, start_of_local_day(day)).seats
+
+
+def is_year_end_under_way(state: State, subject: str, now: datetime) -> bool:
+    """Return whether the year-end conference is convened, and has not closed."""
+    return any(one.state != "closed" for one in YearEndState(state, subject, now).year_end_meetings)
 
 
 def has_results(state: State, subject: str) -> bool:
@@ -169,7 +185,7 @@ class YearEndState:
         )
         self._cycle, self._state, self._at = self._context.cycle, fold, at
         self._next = fold.cycle(next_year(subject, self._cycle.frame.year + 1)).frame
-        self._agenda: dict[Question, AgendaItem] = {}
+        self._agenda: dict[tuple[Question, bool], AgendaItem] = {}
 
     @property
     def members(self) -> tuple[str, ...]:
@@ -199,14 +215,77 @@ class YearEndState:
         """The units whose term was ended. The acting chair takes over a conference from such a unit."""
         return self._context.former_officers
 
-    @property
+    @cached_property
+    def seats(self) -> list[Seat]:
+        """The standing of this year's seats."""
+        return seats_of(self._context)
+
+    @cached_property
+    def year_end_meetings(self) -> list[Conference]:
+        """The meetings that are, or are presumed to be, the year-end conference."""
+        return meetings_of_kind("year-end", self._context)
+
+    def kind_of(self, conference: Conference) -> MeetingKind:
+        """Return the kind of a meeting, or the kind that it would have if it were convened now."""
+        if conference.name in self._cycle.conferences:
+            return kind_of(conference, self._context)
+        is_ranked = self._cycle.considered.ranking is not None
+        is_for_vacancy = not is_ranked and any(map(is_put_to_meeting, self.seats))
+        return "by-election" if is_for_vacancy else "year-end"
+
+    def reviews_year(self, conference: Conference) -> bool:
+        """Return whether a meeting's agenda has the ranking, the titles and next year's business."""
+        return self.kind_of(conference) == "year-end" or may_review_year(conference, self._context)
+
+    @cached_property
     def conference(self) -> Conference | None:
-        """The latest conference, or ``None`` if there is none or it closed without accepting the ranking or holding a vote."""
-        latest = next(reversed([*self._cycle.conferences.values()]), None)
-        if latest is None or latest.state != "closed" or latest.accepted:
-            return latest
-        voted = any(ballot.conference == latest.name for ballot in self._cycle.ballots.values())
-        return latest if voted else None
+        """
+        The latest year-end conference, or else a meeting that has not closed and can still become it.
+
+        It is ``None`` if that conference closed without accepting the ranking or holding a vote.
+        """
+        unclosed = [one for one in self._cycle.conferences.values() if one.state != "closed"]
+        return self._latest(self.year_end_meetings or unclosed)
+
+    @cached_property
+    def meeting(self) -> Conference | None:
+        """The meeting of any kind that is in session, or else the latest. One for a by-election is gone the day after it closes."""
+        held = self._cycle.conferences.values()
+        in_session = [one for one in held if one.state == "open"]
+        current = [
+            one
+            for one in held
+            if one.state != "closed"
+            or one in self.year_end_meetings
+            or self._day_of(ConferenceClosed(conference=one.name)) == self._context.day
+        ]
+        return self._latest(in_session or current)
+
+    @property
+    def meeting_or_next(self) -> Conference:
+        """The current meeting, or else the one that would be convened now."""
+        return self.meeting or Conference(self.unused_name("hoi-nghi"))
+
+    def _latest(self, meetings: list[Conference]) -> Conference | None:
+        if not meetings:
+            return None
+        latest = meetings[-1]
+        is_empty = latest.state == "closed" and not (latest.accepted or self.ballots_at(latest))
+        return None if is_empty else latest
+
+    def by_elections(self, conference: Conference) -> list[AgendaItem]:
+        """Return the elections to this year's own seats that a meeting has held, or can hold."""
+        year = self._cycle.frame.year
+        offices: set[str] = set()
+        if conference.state != "closed":
+            offices = {seat.office for seat in self.seats if is_put_to_meeting(seat)}
+        offices.update(
+            one.about
+            for one in self.ballots_at(conference)
+            if is_by_election(one.about, one.for_year, year)
+        )
+        asked = (one for one in self.questions if one.about in offices)
+        return [self.agenda_item(one, is_by_election=True) for one in asked]
 
     @property
     def ranking(self) -> Ranking | None:
@@ -292,8 +371,10 @@ class YearEndState:
 
     def opened_on(self, conference: Conference) -> date | None:
         """Return the date on which *conference* opened, if it has."""
-        key = step_key(ConferenceOpened(conference=conference.name))
-        step = self._cycle.frame.recording.steps.get(key)
+        return self._day_of(ConferenceOpened(conference=conference.name))
+
+    def _day_of(self, act: ConferenceOpened | ConferenceClosed) -> date | None:
+        step = self._cycle.frame.recording.steps.get(step_key(act))
         return step and step.day
 
     @property
@@ -304,11 +385,13 @@ class YearEndState:
             for title, unit, other in sorted(find_proposals_that_skip_ranking_order(self._cycle))
         )
 
-    def agenda_item(self, question: Question) -> AgendaItem:
+    def agenda_item(self, question: Question, *, is_by_election: bool = False) -> AgendaItem:
         """Return the ballots held so far on an award title or office (*question*), and the vote or tie decision that may follow."""
-        if question not in self._agenda:
-            self._agenda[question] = agenda_item(self._context, question, self._next)
-        return self._agenda[question]
+        key = (question, is_by_election)
+        if key not in self._agenda:
+            year = self._cycle.frame if is_by_election else self._next
+            self._agenda[key] = agenda_item(self._context, question, year)
+        return self._agenda[key]
 
     @property
     def ballots(self) -> Collection[Ballot]:
@@ -341,7 +424,12 @@ class YearEndState:
     @cached_property
     def secret_ballots(self) -> list[SecretProgress]:
         """The secret ballots that are neither counted nor void."""
-        agenda = [self.agenda_item(x) for x in self.questions if self.latest_secret_draft(x.about)]
+        agenda = [
+            self.agenda_item(question, is_by_election=is_own_year)
+            for question in self.questions
+            if self.latest_secret_draft(question.about)
+            for is_own_year in (False, True)
+        ]
         return [*unfinished_ballots(self._context, agenda, self.officers)]
 
     def latest_secret_draft(self, about: str) -> ElectionDrafted | None:

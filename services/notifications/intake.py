@@ -21,6 +21,7 @@ from services.notifications.rules import (
     matter_concluded_by,
     notices_for,
     regulation_notice,
+    seat_notices,
 )
 from services.notifications.store import (
     get_variable,
@@ -121,6 +122,7 @@ class Intake:
         self, event: FeedEvent[Any], *, is_history: bool
     ) -> list[tuple[str, Notice]]:
         found = [(event.subject, notice) for notice in notices_for(event, is_history=is_history)]
+        found += [(event.subject, notice) for notice in seat_notices(event.data)]
         if isinstance(event.data, RegulationIssuedV4) and not is_history:
             with read_snapshot(self.source.engine) as read:
                 found += [

@@ -6,12 +6,14 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from services.notifications.cluster_roles import running_cycles
 from services.notifications.deadlines import is_digest_due, write_digests
-from services.notifications.news import ready_subjects, write_news
+from services.notifications.news import ready_subjects, waiting_subjects, write_news
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.registry.unit_queries import units_ended_by
 from services.reporting.snapshot import read_snapshot
 from thidua.clock import local_day
+from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -58,9 +60,24 @@ class Mailer:
             return
         sealed = self.source.archive.position
         with self.reading() as read:
-            for subject in subjects:
-                write_news(self.store, read, subject, now)
             log_time = self.log_time(read, now)
+            today = local_day(log_time)
             # Read models that are being rebuilt show an earlier state, in which finished work is missing.
-            if read.position >= sealed and is_digest_due(self.store, log_time):
+            is_daily_run = read.position >= sealed and is_digest_due(self.store, log_time)
+            if not (subjects or is_daily_run):
+                return
+            running = {one.cycle for one in running_cycles(read)}
+            for subject in subjects:
+                write_news(self.store, read, subject, now, today if subject in running else None)
+            # A seat is also vacated by the registry, by last year's conference, or by the passing of a day.
+            others = running.difference(subjects, waiting_subjects(self.store))
+            for cycle in sorted(others):
+                if is_daily_run or any(_may_vacate_seat(one, cycle) for one in subjects):
+                    write_news(self.store, read, cycle, now, today)
+            if is_daily_run:
                 write_digests(self.store, read, log_time, now)
+
+
+def _may_vacate_seat(subject: str, cycle: str) -> bool:
+    frame = Frame(cycle)
+    return subject in {frame.authority, frame.before}

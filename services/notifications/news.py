@@ -29,6 +29,7 @@ from services.notifications.rules import (
 )
 from services.notifications.sentences import describe_event, with_own_figures
 from services.notifications.store import mailed_events, notices
+from services.notifications.vacancies import take_new_requests
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.members import read_registry, read_year_dates
@@ -41,7 +42,7 @@ from thidua.deciding.registry import heirs
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
-    from datetime import datetime, timedelta
+    from datetime import date, datetime, timedelta
 
     from sqlalchemy import Connection
 
@@ -76,24 +77,38 @@ def ready_subjects(store: Store, now: datetime, quiet: timedelta) -> list[str]:
     return [subject for (subject,) in store.rows(query)]
 
 
-def write_news(store: Store, read: ReadSnapshot, subject: str, now: datetime) -> None:
+def write_news(
+    store: Store, read: ReadSnapshot, subject: str, now: datetime, today: date | None = None
+) -> None:
     """
     Turn the queued notices of one cycle or registry into one mail per recipient.
 
-    Notices of events that the read models do not contain yet stay in the queue.
+    Notices of events that the read models do not contain yet stay in the queue. If a running cycle's *today* is
+    given and no notice stays, the mails also ask for its vacated seats to be filled.
     """
-    projected = (notices.c.subject == subject, notices.c.position <= read.position)
+    own = notices.c.subject == subject
+    projected = (own, notices.c.position <= read.position)
     with store.writing() as connection:
         queued = connection.execute(select(notices).where(*projected).order_by(notices.c.id)).all()
-        for owner, items in _mail_lines_by_recipient(connection, read, queued).items():
+        connection.execute(delete(notices).where(*projected))
+        lines = _mail_lines_by_recipient(connection, read, queued)
+        if today and connection.scalar(select(notices.c.id).where(own).limit(1)) is None:
+            for owner, key, item in take_new_requests(connection, read, subject, today):
+                lines.setdefault(owner, {})[f"{subject} {key} {read.position}"] = item
+        for owner, items in lines.items():
             about = subject_name(read, subject)
             letter = news_letter(
                 owner, get_name_lookup(read).full_name(owner), about, list(items.values())
             )
-            if enqueue(connection, "news", " ".join(items), letter, now):
-                mailed = [{"position": item.position, "owner": owner} for item in items.values()]
+            positions = [item.position for item in items.values() if item.position]
+            if enqueue(connection, "news", " ".join(items), letter, now) and positions:
+                mailed = [{"position": position, "owner": owner} for position in positions]
                 connection.execute(insert(mailed_events).on_conflict_do_nothing(), mailed)
-        connection.execute(delete(notices).where(*projected))
+
+
+def waiting_subjects(store: Store) -> set[str]:
+    """Return the cycles and registries that have queued notices."""
+    return {subject for (subject,) in store.rows(select(notices.c.subject).distinct())}
 
 
 def _mail_lines_by_recipient(

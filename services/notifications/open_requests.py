@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final
 from services.notifications.rules import linked_task
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.officers.leadership import offices_to_elect_again
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.year.cycles import find_cycle, has_registered, was_opened_by
@@ -53,10 +52,6 @@ def _awaits_approval(read: ReadSnapshot, cycle: str, entry: TimelineEntry, owner
     )
 
 
-def _awaits_election(read: ReadSnapshot, cycle: str, entry: TimelineEntry, _owner: str) -> bool:
-    return entry.facts["office"] in offices_to_elect_again(read, cycle)
-
-
 def _is_opened(read: ReadSnapshot, cycle: str, _entry: TimelineEntry, _owner: str) -> bool:
     year = find_cycle(read, cycle)
     return year is not None and bool(year.opened)
@@ -73,7 +68,6 @@ def _awaits_completion(read: ReadSnapshot, cycle: str, entry: TimelineEntry, _ow
 _CONDITIONS: Final[dict[str, Callable[[ReadSnapshot, str, TimelineEntry, str], bool]]] = {
     u.ParticipationRegistered.word(): _may_register,
     s.BonusApproved.word(): _awaits_approval,
-    b.BallotOpened.word(): _awaits_election,
     b.OfficerRecognised.word(): _is_opened,
     b.DossierCompleted.word(): _awaits_completion,
 }

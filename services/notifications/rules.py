@@ -45,6 +45,15 @@ _UNDOING_RESULTS: Final = {
     b.TitleAgreed.word(): "khen-thuong",
 }
 """The events whose withdrawal undoes a mailed result that was derived from them, with the result's page."""
+_VACATING: Final = (
+    u.MembershipEnded,
+    u.UnitMerged,
+    u.UnitSplit,
+    u.UnitDissolved,
+    u.UnitReferenceEnded,
+    b.OfficerCarriedOver,
+)
+"""The events that can vacate a seat and cause no notice of their own."""
 NEWS_PERIOD: Final = timedelta(days=30)
 """A paper that is entered later than this after its stated date is history, not news."""
 
@@ -98,6 +107,11 @@ def is_backdated(event: FeedEvent[Any]) -> bool:
 def regulation_notice(cycle: str) -> Notice:
     """Return the notice that a year's regulation causes in a cycle that was opened before it."""
     return Notice("waiting", (MEMBERS,), task_link(cycle, u.ParticipationRegistered.word()))
+
+
+def seat_notices(data: EventData) -> list[Notice]:
+    """Return a notice without recipients if an event may vacate a seat, so that the seats are checked without waiting for the next morning."""
+    return [Notice("waiting", (), "")] if isinstance(data, _VACATING) else []
 
 
 def notices_for(event: FeedEvent[Any], *, is_history: bool = False) -> list[Notice]:
@@ -178,14 +192,14 @@ def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C90
             yield task((OFFICERS,), u.PointsAdjusted, f"claim/{data.unit}/{data.adjustment}")
         case u.PointsAdjusted(kind="bonus"):
             yield task((OFFICERS,), s.BonusApproved, None)
-        case b.RecognitionRefused():
-            yield task((OFFICERS,), b.BallotOpened, None)
         case r.RecordDisputed():
             yield task((OFFICERS, *authority), r.DisputeAnswered, f"record/{data.record}")
-        case b.ConferenceConvened():
+        case b.ConferenceConvened() | b.ConferenceAdjourned():
             yield Notice("waiting", (MEMBERS,), conference, f"conference/{data.conference}")
         case b.BallotOpened(mode="paper"):
             pass  # The voters are in the room.
+        case b.BallotOpened(conference=None):
+            yield task((MEMBERS,), b.VoteCast, f"ballot/{data.ballot}")
         case b.BallotOpened() | secret.ElectionDrafted() | secret.ElectionOpened():
             yield Notice("waiting", (MEMBERS,), conference, f"ballot/{data.ballot}")
         case b.TieLeftOpen():
@@ -219,6 +233,8 @@ def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
             )
         case b.OutcomeDecided() | b.ChairElected() | b.DeputyElected():
             yield Notice("result", (MEMBERS,), f"{year}/bo-phieu/{data.ballot}")
+        case b.BallotVoided():
+            yield Notice("result", (MEMBERS,), f"{year}/bo-phieu")
         case Withdrawal() if data.event in _UNDOING_RESULTS:
             yield Notice("result", (MEMBERS,), f"{year}/{_UNDOING_RESULTS[data.event]}")
         case b.RecognitionRefused() | b.OfficerTermEnded():

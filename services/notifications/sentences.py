@@ -9,29 +9,34 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.log.timeline import recorded_facts
-from services.reporting.projections.officers.leadership import (
-    acting_officers,
-    offices_to_elect_again,
-)
+from services.reporting.projections.officers.seat_sentences import describe_duty
+from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import is_registration_required, title_names
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
-from services.reporting.projections.voting.ballot_queries import ballot_details, ballot_names
+from services.reporting.projections.voting.ballot_queries import (
+    ballot_details,
+    ballot_names,
+    ballot_summaries,
+)
 from services.reporting.projections.voting.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
 )
 from services.reporting.projections.voting.outdated import find_annulment
 from services.reporting.projections.year.cycles import has_registered
+from thidua.clock import parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import scoring as s
+from thidua.contracts import secret_ballots as secret
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
-from thidua.text import display_date, display_number
+from thidua.text import display_date, display_moment, display_number
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -102,24 +107,44 @@ def _with_annulled_result(read: ReadSnapshot, entry: TimelineEntry) -> str:
     return sentence
 
 
-def _with_new_election(read: ReadSnapshot, entry: TimelineEntry) -> str:
-    """Return the sentence about a refused recognition, followed by the election that it calls for."""
-    office = entry.facts["office"]
-    if office not in offices_to_elect_again(read, entry.subject):
-        return entry.vi
-    name = _Vietnamese(read_cluster_terminology(read, entry.subject)).label("office", office)
-    return f"{entry.vi.removesuffix('.')}. Các đơn vị thành viên bầu lại {name}"
+def _with_vacancy(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence about a refusal or an ended term, followed by who leads the cluster now and who fills the seat."""
+    names = get_name_lookup(read)
+    say = read_cluster_terminology(read, entry.subject).say
+    seats = read_seats(read, entry.subject)
+    leader = say("Cụm chưa có đơn vị điều hành")
+    if acting := seats[0].acting:
+        leader = f"{say('Đơn vị điều hành cụm hiện nay')}: {names.short_name(acting)}"
+    sentence = _followed_by(entry.vi, leader)
+    for seat in seats:
+        is_own = (seat.office, seat.leaver) == (entry.facts["office"], entry.facts["unit"])
+        if is_own and seat.next_step and (duty := describe_duty(seat)):
+            owner = names.full_name(seat.next_step.owed_by)
+            sentence = _followed_by(sentence, f"{owner} {duty.vi}")
+    return sentence
 
 
-def _with_acting_chair(read: ReadSnapshot, entry: TimelineEntry) -> str:
-    """Return the sentence about an ended term, followed by who leads the cluster now."""
-    chair = acting_officers(read, entry.subject).chair
-    terms = read_cluster_terminology(read, entry.subject)
-    if chair is None:
-        vacancy = "Cụm chưa có đơn vị điều hành; cơ quan chủ trì sẽ giao một đơn vị làm Cụm trưởng"
-        return _followed_by(entry.vi, terms.say(vacancy))
-    name = get_name_lookup(read).short_name(chair)
-    return _followed_by(entry.vi, f"{terms.say('Đơn vị điều hành cụm hiện nay')}: {name}")
+def _with_closing_time(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence about an opened ballot, followed by the time until which units can vote."""
+    for ballot in ballot_summaries(read, entry.subject):
+        is_own = ballot["position"] == entry.position or ballot["ballot"] == entry.facts.get(
+            "ballot"
+        )
+        if is_own and ballot["closes"]:
+            closes = display_moment(parse_instant(ballot["closes"]))
+            return _followed_by(entry.vi, f"Hạn bỏ phiếu: {closes}")
+    return entry.vi
+
+
+def _with_new_date(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence about an adjournment, followed by the time at which the meeting resumes."""
+    for one in list_conferences(read, entry.subject):
+        if (one.state, one.adjourned_reason) == ("adjourned", entry.facts["reason"]):
+            if one.resumes is None:
+                return _followed_by(entry.vi, "Chưa định ngày họp lại")
+            resumes = display_moment(parse_instant(one.resumes))
+            return _followed_by(entry.vi, f"Thời gian họp lại: {resumes}")
+    return entry.vi
 
 
 def _with_closed_scoring(read: ReadSnapshot, entry: TimelineEntry) -> str:
@@ -206,10 +231,13 @@ _FULLER_KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, TimelineEntry
     b.AwardDowngraded: _with_reward_change,
     b.AwardRevoked: _with_reward_change,
     b.BallotEventWithdrawn: _with_annulled_result,
+    b.BallotOpened: _with_closing_time,
+    b.ConferenceAdjourned: _with_new_date,
     b.DossierReturned: _with_deadline,
-    b.OfficerTermEnded: _with_acting_chair,
+    b.OfficerTermEnded: _with_vacancy,
     b.OutcomeDecided: _with_outcome,
-    b.RecognitionRefused: _with_new_election,
+    b.RecognitionRefused: _with_vacancy,
+    secret.ElectionOpened: _with_closing_time,
     c.CommendationRevoked: _with_reward_change,
     s.BonusClaimed: _with_missing_registration,
     s.ScoresAgreed: _with_scored_points,

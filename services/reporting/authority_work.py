@@ -12,8 +12,9 @@ from services.reporting.projections.awards.progress_queries import (
 )
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.officers.leadership import acting_officers, preload_officers
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.conference.standing import is_meeting_awaited
+from services.reporting.projections.officers.leadership import preload_officers
+from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.recording.records import record_responses
 from services.reporting.projections.year.cycles import milestones
 from thidua.contracts.base import next_year
@@ -44,7 +45,7 @@ def count_pending_authority_tasks(
     Count the items that wait for the authority by cycle and kind, with a fixed number of queries.
 
     The kinds are ``receive`` and ``appraise`` (dossiers), ``decide`` (proposals), ``notify`` (units),
-    ``commend`` (ad hoc proposals), ``recognise`` (elected officers), ``appoint`` (a missing chair),
+    ``commend`` (ad hoc proposals), ``recognise`` (elected officers), ``appoint`` (a vacant seat),
     ``next-year`` (a convened conference needs the next year for its pledge), ``answer`` (disputes over
     events entered on a unit's behalf) and ``close`` (a year with nothing else left). Nothing waits in a closed
     cycle, and nobody waits for the *idle* chores.
@@ -56,7 +57,7 @@ def count_pending_authority_tasks(
     items = (
         *_unanswered_disputes(read, subjects),
         *_pending_award_tasks(read, subjects, idle, today),
-        *_pending_officer_tasks(read, running, idle),
+        *_pending_officer_tasks(read, running, idle, today),
         *_years_to_open(read, cycles),
     )
     for subject, kind in items:
@@ -91,7 +92,9 @@ def _years_to_open(read: ReadSnapshot, cycles: Sequence[Cycle]) -> Iterator[tupl
     }
     states = read.values(conferences, "cycle", "state", cycle=latest)
     convened = {cycle for cycle, state in states if state != "closed"}
-    return ((cycle, "next-year") for cycle in convened)
+    return (
+        (cycle, "next-year") for cycle in convened if is_meeting_awaited(read, cycle, "year-end")
+    )
 
 
 def _unanswered_disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:
@@ -129,15 +132,19 @@ def _pending_award_tasks(
 
 
 def _pending_officer_tasks(
-    read: ReadSnapshot, cycles: Sequence[Cycle], idle: Container[Chore]
+    read: ReadSnapshot, cycles: Sequence[Cycle], idle: Container[Chore], today: date | None
 ) -> Iterator[tuple[str, str]]:
     preload_officers(read, [cycle.cycle for cycle in cycles])
     for cycle in cycles:
-        officers = read_officers(read, cycle.cycle)
-        for step in (*officers.holders("chair"), *officers.holders("deputy")):
-            if step.status == "elected" and Chore(cycle.cycle, "recognise", step.unit) not in idle:
+        seats = read_seats(read, cycle.cycle, today)
+        for seat in seats:
+            chore = Chore(cycle.cycle, "recognise", seat.holder or "")
+            if seat.requires("recognition") and chore not in idle:
                 yield cycle.cycle, "recognise"
-        if not cycle.opened or officers.holders("chair"):
-            continue
-        if acting_officers(read, cycle.cycle).chair is None:
+        # A seat that was never filled holds nothing up while somebody acts.
+        is_awaited = any(
+            seat.requires("appointment") and (seat.is_vacated or seat.acting is None)
+            for seat in seats
+        )
+        if cycle.opened and is_awaited:
             yield cycle.cycle, "appoint"

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from services.reporting.projections.awards.award_queries import Award, read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.log.timeline import count_entries_by_outcome
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballot_queries import list_ballots
@@ -37,9 +37,9 @@ def read_cycle_outcome(
     cluster, _, year = cycle.rpartition("/")
     next_cycle = f"{cluster}/{int(year) + 1}"
     with read_snapshot(engine) as read:
-        officers = read_officers(read, next_cycle)
-        chairs = [step.unit for step in officers.holders("chair")]
-        deputies = [step.unit for step in officers.holders("deputy")]
+        holders = [seat for seat in read_seats(read, next_cycle) if seat.holder]
+        chairs = [seat.holder for seat in holders if seat.office == "chair"]
+        deputies = [seat.holder for seat in holders if seat.office == "deputy"]
         next_pledge = find_pledge(read, next_cycle)
         ranked = find_ranking(read, cycle)
         ranking = (

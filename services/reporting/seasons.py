@@ -10,8 +10,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.conference.standing import is_meeting_awaited
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.rulebook.rules import cycle_regulation
 from services.reporting.projections.year.board import last_valid_day, reached_milestones
@@ -96,6 +95,4 @@ def _has_scoring_begun(read: ReadSnapshot, cycle: str) -> bool:
 def _is_conference_under_way(read: ReadSnapshot, cycle: str) -> bool:
     if "conference-convened" not in reached_milestones(read, cycle):
         return False
-    is_meeting = any(row["state"] != "closed" for row in read.rows(conferences, cycle=cycle))
-    # A year without a chair meets in order to elect one.
-    return is_meeting and bool(read_officers(read, cycle).holders("chair"))
+    return is_meeting_awaited(read, cycle, "year-end")

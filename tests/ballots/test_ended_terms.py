@@ -5,71 +5,26 @@ from datetime import date
 import pytest
 
 from tests.ballots import conference_2020 as conference
-from tests.ballots.conference_2020 import CONFERENCE, judged_by, offered, organised
+from tests.ballots.conference_2020 import CONFERENCE, judged_by, offered
+from tests.ballots.officer_stories import (
+    AT,
+    acting,
+    after,
+    appointed,
+    decide,
+    elect,
+    ended,
+    recognised,
+    refused,
+    with_last_years_officers,
+    with_two_deputies,
+)
 from tests.ballots.remedies.stories import withdrawal
-from tests.ballots.year_2020 import CYCLE, MINISTRY, NEXT, code_of, initial_story
+from tests.ballots.year_2020 import CYCLE, MINISTRY, NEXT, initial_story
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.deciding._officers import officers_on
-from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
 from thidua.testing.story import local
-
-AT = "2020-11-21 12:00"
-TODAY = date(2020, 11, 21)
-
-
-def ended(office, unit, on=TODAY):
-    return b.OfficerTermEnded(
-        office=office, unit=unit, ended_on=on, decision="QĐ 70", reason="Đơn vị xin thôi"
-    )
-
-
-def appointed(office, unit):
-    return b.OfficerCarriedOver(office=office, unit=unit, elected_on=TODAY, basis="QĐ 71")
-
-
-def recognised(office, unit):
-    return b.OfficerRecognised(office=office, unit=unit, decision="QĐ 72", decided_on=TODAY)
-
-
-def refused(office, unit):
-    return b.RecognitionRefused(office=office, unit=unit, reason="Khai sai", decided_on=TODAY)
-
-
-def decide(story, data, source=MINISTRY, cycle=CYCLE, **attributes):
-    """Return the code with which an event is refused, or ``None``."""
-    return code_of(story.when(AT, source, data, cycle, **attributes))
-
-
-def after(*events, story=None):
-    story = story or initial_story()
-    for data in events:
-        assert decide(story, data) is None, data
-    return story
-
-
-def elect(story, kind, unit):
-    story.given(AT, "/services/ballots", kind(unit=unit, for_year=2020, ballot="bau", votes=5))
-
-
-def acting(story, cycle=CYCLE, day=TODAY):
-    """Return the acting chair, followed by the deputies."""
-    view = story.fold.view()
-    frame = view.cycle(cycle).frame
-    before = view.cycle(frame.before).frame
-    return officers_on(view.registry(cycle), frame, before, day, NEWEST).units
-
-
-def with_last_years_officers():
-    story = initial_story()
-    for data in (u.CycleOpened(), appointed("chair", "DBN"), appointed("deputy", "CBG")):
-        story.given(AT, MINISTRY, data, "BVHTTDL/BGPB/2019")
-    return story
-
-
-def with_two_deputies():
-    return after(appointed("deputy", "HGI"), story=organised(initial_story(), deputies=2))
 
 
 def test_the_deputy_acts_for_a_chair_whose_term_was_ended():
@@ -167,8 +122,8 @@ def test_a_term_for_the_next_year_outlasts_the_end_of_this_years():
     assert acting(after(ended("chair", "LCH"), story=story), NEXT) == ("LCH",)
 
 
-def test_the_deputy_is_promoted_only_after_its_own_term_was_ended():
-    story = after(ended("chair", "LCH"))
+def test_under_version_10_the_deputy_is_promoted_only_after_its_own_term_was_ended():
+    story = after(ended("chair", "LCH"), story=judged_by(initial_story(), 10))
     assert decide(story, appointed("chair", "LCA")) is Code.OVERLAP
 
     after(ended("deputy", "LCA"), appointed("chair", "LCA"), story=story)
@@ -259,10 +214,10 @@ def test_the_days_before_the_end_keep_their_officers():
         ended("deputy", "LCA", date(2020, 6, 15)),
         appointed("chair", "SLA"),
         appointed("deputy", "DBN"),
-        story=with_two_deputies(),
+        story=judged_by(with_two_deputies(), 10),
     )
-    assert acting(story, day=date(2020, 6, 9)) == ("LCH", "LCA", "HGI")
-    assert acting(story, day=date(2020, 6, 15)) == ("SLA", "HGI")
+    assert acting(story, day=date(2020, 6, 9), version=10) == ("LCH", "LCA", "HGI")
+    assert acting(story, day=date(2020, 6, 15), version=10) == ("SLA", "HGI")
 
     assert decide(story, ended("chair", "LCH", date(2020, 6, 9)), correction="Sai ngày") is None
 

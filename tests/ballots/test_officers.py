@@ -234,7 +234,7 @@ def test_each_of_three_deputies_is_recognised_as_deputy_and_none_as_chair() -> N
     story = opened_2021(deputies=3)
     elect(story, b.DeputyElected, "HGI", "LSN", "SLA")
     assert decide(story, recognised("chair", "LSN")) is Code.STATE_FORBIDS
-    assert decide(story, carried("chair", "LSN")) is Code.OVERLAP
+    assert decide(judged_by(story, 10), carried("chair", "LSN")) is Code.OVERLAP
     recognitions = offered(story, b.OfficerRecognised, MINISTRY, NEXT)
     assert {offer.data.unit for offer in recognitions} == {"HGI", "LSN", "SLA"}
     assert decide(story, recognised("deputy", "LSN")) is None

@@ -17,7 +17,7 @@ from services.reporting.projections.keys.keys import all_keys
 from services.reporting.projections.log.refused import find_refused_event, refused_events
 from services.reporting.projections.log.timeline import find_timeline_entry, timeline_entries
 from services.reporting.projections.nominations import list_eligibility_results
-from services.reporting.projections.officers.officers import officers_by_year, read_officers
+from services.reporting.projections.officers.seats import officers_by_year, read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.members import list_cluster_members
 from services.reporting.projections.registry.unit_queries import find_unit, get_name_lookup

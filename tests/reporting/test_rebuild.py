@@ -13,7 +13,7 @@ from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projections import ALL
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import log_position_at_time
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projector import Projector
 from services.reporting.rebuild import NoPreviousGenerationError, rebuild, roll_back_generation

@@ -8,7 +8,7 @@ arrival. A scenario supplies the rest of the year: three units, their keys, a ru
 
 import pytest
 
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.voting.ballot_queries import list_ballots
@@ -45,7 +45,7 @@ def test_the_four_events_pass_through_the_services_into_the_read_models(year):
         [ballot] = [one for one in list_ballots(read, CYCLE) if one.ballot == "b-chair"]
         assert ballot.votes == {"SOB": 2, "SOC": 1}
 
-        [chair] = read_officers(read, NEXT_CYCLE).holders("chair")
+        chair = read_officers(read, NEXT_CYCLE).chair
         assert chair.unit == "SOB"
 
 

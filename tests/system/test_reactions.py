@@ -278,7 +278,7 @@ def test_v12_after_a_refused_recognition_a_new_deputy_is_elected_by_written_ball
     assert may_act(together, "HGI", "2021-03-27 08:00") == NONE
     written = call("deputy", "DBN", name="bau-lai", conference=None, closes="2021-04-20 17:00")
     elect(together, "deputy", "DBN", at="2021-04-10 08:00", opening=written)
-    assert may_act(together, "DBN", "2021-04-11 08:00") == ALL
+    assert may_act(together, "DBN", "2021-04-21 08:00") == ALL
     assert [frame.deputy.unit for frame in together.frames(NEXT) if frame.deputy] == ["DBN"] * 3
 
 

@@ -18,10 +18,12 @@ from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
 from thidua.deciding._awards import is_answered, needs_council, uses_quota
+from thidua.deciding._dated_officers import with_promotions
 from thidua.deciding._officers import former_officers
 from thidua.deciding._rule_versions import (
     CHAIR_SUCCESSION_SINCE,
     COMMENDATIONS_USE_QUOTA_SINCE,
+    DEPUTY_PROMOTED_SINCE,
     MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
     RANKED_FORMER_MEMBERS_CONTEND_SINCE,
     REFUSED_PROPOSAL_FREES_PLACE_SINCE,
@@ -32,6 +34,7 @@ from thidua.deciding.registry import (
     Registry,
     acting_chair,
     active_members,
+    cycle_date_range,
     heirs,
     local_day,
     members_in_cycle_year,
@@ -201,6 +204,12 @@ class EventContext:
         """Return the current holders and the seats of the office that *ballot* fills, if it fills one."""
         return current_office_holders(self.view, self.event.subject, ballot, self.day)
 
+    def occupancy(self, office: str, year: Frame) -> OfficeHoldersAndSeats:
+        """Return the holders and the seats of an *office* of *year*, for a vote in this cycle."""
+        return office_occupancy(
+            office, year, self.registry, self.day, self.version, voted_in=self.frame.subject
+        )
+
     def with_proposals(self, proposals: tuple[Proposal, ...]) -> EventContext:
         """Return a copy of this context with the cycle's award proposals replaced."""
         return replace(self, cycle=replace(self.cycle, proposals=proposals))
@@ -333,21 +342,30 @@ class OfficeHoldersAndSeats:
         return self.held[0] if self.held and self.vacant_seats < places else None
 
 
+def may_promote(registry: Registry, year: Frame, day: date, version: int) -> bool:
+    """Return whether a deputy of *year* can become its chair on *day*."""
+    return version >= DEPUTY_PROMOTED_SINCE and day >= cycle_date_range(registry, year)[0]
+
+
 def office_occupancy(
-    about: str, year: Frame, registry: Registry, day: date, version: int
+    about: str, year: Frame, registry: Registry, day: date, version: int, *, voted_in: str = ""
 ) -> OfficeHoldersAndSeats:
     """
     Return the holders and the number of seats of an office in the given year.
 
     The argument *about* names the office: ``chair`` or ``deputy``. A unit does not count as a holder if the
-    authority refused to recognise it or ended its term, or if it has left the cluster.
+    authority refused to recognise it or ended its term, or if it has left the cluster. A deputy can stand
+    for chair only in a vote of its own year, so *voted_in* names the cycle of the vote.
     """
+    year = with_promotions(year, version)
     chair, deputy = (
         (officer.unit,) if officer is not None and officer.is_in_office else ()
         for officer in (year.chair, year.deputy)
     )
     deputies = (*deputy, *more_deputies(registry, year, day, version))
     holders, other_holders = (chair, deputies) if about == "chair" else (deputies, chair)
+    if about == "chair" and voted_in == year.subject and may_promote(registry, year, day, version):
+        other_holders = ()
     members = active_members(registry, year, day, version)
     seats = 1 if about == "chair" else registry.organised(year.cluster, year.year).deputies
     return OfficeHoldersAndSeats(
@@ -369,7 +387,9 @@ def current_office_holders(
     if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
         return OfficeHoldersAndSeats()
     year = view.cycle(next_year(subject, ballot.for_year)).frame
-    return office_occupancy(ballot.about, year, view.registry(subject), day, view.version)
+    return office_occupancy(
+        ballot.about, year, view.registry(subject), day, view.version, voted_in=subject
+    )
 
 
 def find_title(context: EventContext, code: str, *, state_level: bool = False) -> TitleV3 | Refused:

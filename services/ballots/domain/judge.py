@@ -172,11 +172,11 @@ def _decide_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> J
         return refusal
     after = replace(context, cycle=topic.undo(context.cycle, item) or context.cycle)
     refusal = check_existing_awards_remain_valid(context, after)
-    derived = (
-        DerivedEvent(event, context.frame.subject)
-        for event in lifecycle.annulment_events(item, data, context.cycle)
-    )
-    return refusal or Recorded(tuple(derived))
+    effects = lifecycle.annulment_events(item, data, context.cycle)
+    for effect in effects:
+        if isinstance(effect, b.OfficerElectionAnnulled):
+            refusal = refusal or officers.check_election_annullable(effect, context)
+    return refusal or Recorded(tuple(DerivedEvent(one, context.frame.subject) for one in effects))
 
 
 def _decide_correction(item: EventData, context: EventContext) -> Judgement:

@@ -7,34 +7,39 @@ these events.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Final
 
+from services.ballots.domain import officer_offers
 from services.ballots.domain.event_context import (
-    DECISION_FIELDS,
     EventContext,
     check_membership,
     check_past_date,
     dependent_event_refusal,
+    may_promote,
     office_occupancy,
 )
-from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.topic import Topic
 from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._officers import STATUS_AFTER, OfficerDecision
+from thidua.deciding._dated_officers import with_promotions
+from thidua.deciding._officers import STATUS_AFTER, OfficerDecision, day_of
 from thidua.deciding._rule_versions import (
+    DEPUTY_PROMOTED_SINCE,
     FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE,
+    REFILLED_SEAT_KEEPS_ELECTION_SINCE,
     RESTORED_OFFICER_HOLDS_ONE_OFFICE_SINCE,
+    TERM_ENDS_AFTER_NAMING_SINCE,
     VACATED_OFFICE_REFILLED_SINCE,
 )
+from thidua.deciding._seats import OFFICES, Term, terms_by_seat
 from thidua.deciding.corrections import unknown_item_refusal
-from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import Officer, members_since, more_deputies
+from thidua.deciding.evolve import evolve_frame
+from thidua.deciding.registry import Frame, Officer, members_since, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -67,7 +72,8 @@ def decide_officer_carried_over(data: b.OfficerCarriedOver, context: EventContex
     - Its holder has merged or left.
     - The authority refused to recognise the holder, and no acting chair can call a new election.
 
-    An office whose holder's term was ended is vacant too.
+    An office whose holder's term was ended is vacant too. From version 11, the year's deputy can be appointed
+    chair once the year has begun.
     """
     officer = _office_holder(data.office, context)
     seat = office_occupancy(
@@ -87,10 +93,14 @@ def decide_officer_carried_over(data: b.OfficerCarriedOver, context: EventContex
     has_served = context.version >= FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE and (
         data.unit in members_since(context.registry, context.frame, data.elected_on)
     )
+    is_promotable = data.office == "chair" and may_promote(
+        context.registry, context.frame, context.day, context.version
+    )
     return (
         (None if has_served else check_membership(context, data.unit))
-        or _check_not_in_other_office(data.office, data.unit, context)
+        or (None if is_promotable else _check_not_in_other_office(data.office, data.unit, context))
         or check_past_date(context, data.elected_on)
+        or _check_terms_end_after_naming(data, context)
         or Recorded()
     )
 
@@ -106,10 +116,13 @@ def decide_officer_recognised(data: b.OfficerRecognised, context: EventContext) 
         )
     if officer.status == "refused":
         return state_fault(b.RecognitionRefused.word(), Phrase.ELECTED)
+    # From version 11, a deputy that has won the chair holds both offices until it is recognised as chair.
+    may_hold_both = context.version >= DEPUTY_PROMOTED_SINCE
     return (
         check_membership(context, data.unit)
-        or _check_not_in_other_office(data.office, data.unit, context)
+        or (None if may_hold_both else _check_not_in_other_office(data.office, data.unit, context))
         or check_past_date(context, data.decided_on)
+        or _check_terms_end_after_naming(data, context)
         or Recorded()
     )
 
@@ -136,12 +149,41 @@ def decide_officer_term_ended(data: b.OfficerTermEnded, context: EventContext) -
     return (
         check_membership(context, data.unit)
         or check_past_date(context, data.ended_on)
+        or _check_terms_end_after_naming(data, context)
         or Recorded()
     )
 
 
+def _check_terms_end_after_naming(item: Events, context: EventContext) -> Refused | None:
+    """Refuse a date that would end a term before its holder was named, from version 11 of the decision rules."""
+    if context.version < TERM_ENDS_AFTER_NAMING_SINCE:
+        return None
+    after = evolve_frame(context.frame, context.event)
+    reversed_terms = _reversed_terms(after, context) - _reversed_terms(context.frame, context)
+    if not reversed_terms:
+        return None
+    named_on, left_on = min(reversed_terms)
+    expected = Phrase.DAY_OR_LATER(named_on)
+    if day_of(item) == named_on:
+        expected = Phrase.DAY_OR_EARLIER(left_on)
+    return Refused(Code.DATE_INVALID, {"given": str(day_of(item)), "expected": expected})
+
+
+def _reversed_terms(frame: Frame, context: EventContext) -> set[tuple[date, date]]:
+    """Return the first day in and out of office of the terms that end before they begin. Earlier versions recorded such terms."""
+    return {
+        (term.named_on, term.left_on)
+        for office in OFFICES
+        for terms in terms_by_seat(context.registry, frame, office, context.version)
+        for term in terms
+        if term.ended_as != "refused" and term.named_on and term.left_on
+        if term.left_on < term.named_on
+    }
+
+
 def _office_holder(office: b.Office, context: EventContext) -> Officer | None:
-    return context.frame.chair if office == "chair" else context.frame.deputy
+    frame = with_promotions(context.frame, context.version)
+    return frame.chair if office == "chair" else frame.deputy
 
 
 def _steps_of(office: b.Office, context: EventContext) -> list[Officer]:
@@ -159,14 +201,15 @@ def _has_vacated_office(officer: Officer, context: EventContext) -> bool:
 
 def _find_officer(office: b.Office, unit: str, context: EventContext) -> Officer | Refused:
     """Return the officer record of *unit* for *office*, or a refusal if the unit does not hold that office."""
-    steps = [one for one in _steps_of(office, context) if one.unit == unit]
+    frame = with_promotions(context.frame, context.version)
+    steps = [one for held, one in frame.appointments if (held, one.unit) == (office, unit)]
     if steps and steps[-1].status == "ended":
         return state_fault(Phrase.TERM_ENDED, Phrase.ELECTED)
     officer = _office_holder(office, context)
     if office == "deputy" and unit in more_deputies(
         context.registry, context.frame, context.day, context.version
     ):
-        officer = next(deputy for deputy in context.frame.further if deputy.unit == unit)
+        officer = next(deputy for deputy in frame.further if deputy.unit == unit)
     if officer is None:
         elected = b.ChairElected if office == "chair" else b.DeputyElected
         return state_fault(Phrase.NO_OFFICER(office), elected.word())
@@ -196,15 +239,12 @@ def _check_not_in_other_office(
 def judge_correction(item: Events, context: EventContext) -> Judgement:
     """Validate a correction, which can change the date and the documents cited but not who holds the office."""
     refusal = check_officer_event_changeable(item, context, withdrawing=False)
-    return refusal or check_past_date(context, _stated_day(item)) or Recorded()
-
-
-def _stated_day(item: Events) -> date:
-    if isinstance(item, b.OfficerCarriedOver):
-        return item.elected_on
-    if isinstance(item, b.OfficerTermEnded):
-        return item.ended_on
-    return item.decided_on
+    return (
+        refusal
+        or check_past_date(context, day_of(item))
+        or _check_terms_end_after_naming(item, context)
+        or Recorded()
+    )
 
 
 def check_officer_event_changeable(
@@ -215,7 +255,8 @@ def check_officer_event_changeable(
 
     The original event must still be in force. A rejection or a term's end cannot be withdrawn once the office has
     been filled again or, from version 8 of the decision rules, while the unit holds the other office. The steps
-    of a term cannot be withdrawn once it was ended, because that would undo its end too.
+    of a term cannot be withdrawn once it was ended, because that would undo its end too. Nor can
+    a deputy's promotion once its seat has been filled again.
     """
     steps = _steps_of(item.office, context)
     step = (item.unit, STATUS_AFTER[type(item)])
@@ -229,6 +270,50 @@ def check_officer_event_changeable(
         return _check_seat_can_be_restored(item, later, context)
     if any((one.unit, one.status) == (item.unit, "ended") for one in later):
         return dependent_event_refusal(b.OfficerTermEnded)
+    undone = [one for one in steps[matches[-1] :] if one.unit == item.unit]
+    return _check_promotion_undoable(item.office, undone, context.frame, context)
+
+
+def _check_promotion_undoable(
+    office: b.Office, undone: Sequence[Officer], frame: Frame, context: EventContext
+) -> Refused | None:
+    """Refuse to undo steps in *office* that promoted a deputy whose seat is refilled, or that its promotion rests on."""
+    for terms in terms_by_seat(context.registry, frame, "deputy", context.version):
+        for term in terms:
+            if term.ended_as != "promoted" or term.end is None:
+                continue
+            if office == "deputy" and term.naming in undone:
+                is_appointed = any(
+                    step.by == term.end.by and step._is_naming for _, step in frame.appointments
+                )
+                kind = b.OfficerCarriedOver if is_appointed else b.OfficerRecognised
+                return dependent_event_refusal(kind)
+            if term is not terms[-1] and any(step.by == term.end.by for step in undone):
+                return _later_holder_refusal(terms[-1])
+    return None
+
+
+def _later_holder_refusal(term: Term) -> Refused:
+    kind = b.BallotOpened if term.how == "election" else b.OfficerCarriedOver
+    return dependent_event_refusal(kind)
+
+
+def check_election_annullable(
+    annulled: b.OfficerElectionAnnulled, context: EventContext
+) -> Refused | None:
+    """Refuse to annul an election once its seat has a later holder, from version 11 of the decision rules."""
+    if context.version < REFILLED_SEAT_KEEPS_ELECTION_SINCE:
+        return None
+    frame = context.view.cycle(next_year(context.frame.subject, annulled.for_year)).frame
+    for terms in terms_by_seat(context.registry, frame, annulled.office, context.version):
+        won = [one for one in terms if (one.unit, one.how) == (annulled.unit, "election")]
+        if not won:
+            continue
+        if won[-1] is not terms[-1]:
+            return _later_holder_refusal(terms[-1])
+        undone = [step for step in (won[-1].naming, won[-1].recognition) if step]
+        if refusal := _check_promotion_undoable(annulled.office, undone, frame, context):
+            return refusal
     return None
 
 
@@ -245,60 +330,6 @@ def _check_seat_can_be_restored(
     return None
 
 
-def authority_actions(context: EventContext) -> Iterator[Offer]:
-    """
-    Yield the actions that recognise, reject or appoint a cluster's officers, or end their terms.
-
-    Appointing an officer is a required task while no unit acts as chair.
-    """
-    subject, today = context.frame.subject, context.day
-    by_vote = context.cluster_organisation.leadership == "vote"
-    further = {holder.unit: holder for holder in context.frame.further}
-    deputies = more_deputies(context.registry, context.frame, today, context.version)
-    officers = {holder.unit for holder in (context.frame.chair, context.frame.deputy) if holder}
-    officers.update(deputies)
-    members = context.members
-    free = [unit for unit in members if unit not in officers]
-    # In a cluster of two, only a former officer may be left to appoint.
-    free += [
-        holder.unit
-        for holder in (context.frame.deputy, context.frame.chair)
-        if holder and holder.status == "ended" and holder.unit in members
-    ]
-    for office in OFFICES:
-        officer = context.frame.chair if office == "chair" else context.frame.deputy
-        for unit in free[:1]:
-            carried = b.OfficerCarriedOver(office=office, unit=unit, elected_on=today, basis=TEXT)
-            vacant = office == "chair" and context.acting is None
-            vacant = vacant or (officer is None and not by_vote)
-            input_fields = frozenset({"unit", "elected_on", "basis"})
-            yield Offer(carried, subject, input_fields, is_required=vacant)
-        others = [further[unit] for unit in deputies] if office == "deputy" else []
-        for holder in (*([officer] if officer else []), *others):
-            recognised = b.OfficerRecognised(
-                office=office, unit=holder.unit, decision=TEXT, decided_on=today
-            )
-            yield Offer(
-                recognised, subject, DECISION_FIELDS, is_required=holder.status == "elected"
-            )
-            refused = b.RecognitionRefused(
-                office=office, unit=holder.unit, reason=TEXT, decided_on=today
-            )
-            yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
-            if _may_still_act(context):
-                ended = b.OfficerTermEnded(
-                    office=office, unit=holder.unit, ended_on=today, decision=TEXT, reason=TEXT
-                )
-                yield Offer(ended, subject, frozenset({"ended_on", "decision", "reason"}))
-
-
-def _may_still_act(context: EventContext) -> bool:
-    """Return whether the year's officers may still act: in their own year, or until the next one's chair is confirmed."""
-    frame = context.frame
-    successor = context.view.cycle(next_year(frame.subject, frame.year + 1)).frame.chair
-    return not frame.closed or successor is None or successor.status in {"elected", "refused"}
-
-
 TOPIC: Final = Topic[Events](
     rules={
         b.OfficerCarriedOver: decide_officer_carried_over,
@@ -306,5 +337,5 @@ TOPIC: Final = Topic[Events](
         b.RecognitionRefused: decide_recognition_refused,
         b.OfficerTermEnded: decide_officer_term_ended,
     },
-    authority_actions=authority_actions,
+    authority_actions=officer_offers.authority_actions,
 )

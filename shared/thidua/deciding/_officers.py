@@ -8,21 +8,23 @@ may be last year's chair, or a deputy in the place of a chair that has merged.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import TYPE_CHECKING, Final, Literal
 
 from thidua.contracts import ballots as b
 from thidua.deciding.registry import (
+    _is_refilling_chair,
+    _officers_until,
+    _role_holders,
     acting_chair,
     acting_deputies,
     members_since,
-    more_deputies,
-    nearest_day_of_year,
+    regulation_in_force,
 )
 
 if TYPE_CHECKING:
     from datetime import date
 
-    from thidua.deciding.registry import Frame, Officer, Registry
+    from thidua.deciding.registry import Frame, Registry
 
 OfficerDecision = (
     b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused | b.OfficerTermEnded
@@ -38,25 +40,13 @@ STATUS_AFTER: Final[
 }
 
 
-class Seat(NamedTuple):
-    """An office and the unit that was last named for it. That unit ``has_departed`` if it left or ended before the year did."""
-
-    office: str
-    officer: Officer
-    has_departed: bool
-
-    @property
-    def is_refused(self) -> bool:
-        return self.officer.status == "refused"
-
-    @property
-    def is_vacated(self) -> bool:
-        """Whether the unit has departed, or its term was ended."""
-        return self.has_departed or self.officer.status == "ended"
-
-    @property
-    def is_held(self) -> bool:
-        return not self.is_refused and not self.is_vacated
+def day_of(decision: OfficerDecision) -> date:
+    """Return the day that a decision states."""
+    if isinstance(decision, b.OfficerCarriedOver):
+        return decision.elected_on
+    if isinstance(decision, b.OfficerTermEnded):
+        return decision.ended_on
+    return decision.decided_on
 
 
 def has_chaired(frame: Frame, unit: str) -> bool:
@@ -64,19 +54,6 @@ def has_chaired(frame: Frame, unit: str) -> bool:
     chair = frame.chair
     is_last = chair is not None and chair.is_in_office and chair.unit == unit
     return is_last or unit in frame._ended_terms("chair")
-
-
-def named_seats(registry: Registry, frame: Frame, day: date) -> list[Seat]:
-    """Return the seats for which a year has named a unit, as on *day*: the chair's, then the deputies' in order of appointment."""
-    day = nearest_day_of_year(registry, frame, day)
-    members = members_since(registry, frame, day)
-    earlier = more_deputies(registry, frame, day)
-    named = [
-        ("chair", frame.chair),
-        *(("deputy", officer) for officer in frame.further if officer.unit in earlier),
-        ("deputy", frame.deputy),
-    ]
-    return [Seat(office, one, one.unit not in members) for office, one in named if one]
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,15 +83,41 @@ def officers_on(
 ) -> ActingOfficers:
     """Return the units to which judge *version* gives an officer's role on *day*."""
     chair = acting_chair(registry, frame, before, day, version)
-    elected = frame._on(day).chair or before._on(day).chair
+    named = _role_holders(registry, frame, day, version)
+    elected = named.chair or _role_holders(registry, before, day, version).chair
     replaced = None
     if elected is not None and elected.unit != chair:
         replaced = elected.unit
     deputies = dict.fromkeys(acting_deputies(registry, frame, before, day, version))
-    seats = named_seats(registry, frame._on(day), day)
-    is_vacated = any(seat.office == "chair" and seat.is_vacated for seat in seats)
+    is_vacated = _is_refilling_chair(registry, named, version)
+    if named.chair is not None:
+        has_left = named.chair.unit not in members_since(registry, frame, day)
+        is_vacated = is_vacated or has_left or named.chair.status == "ended"
     others = tuple(unit for unit in deputies if unit != chair)
-    return ActingOfficers(chair, replaced, others, is_vacated and chair in deputies)
+    is_deputising = is_vacated and chair in deputies
+    if is_deputising and named.chair is not None and named.chair.unit == chair:
+        # A deputy that has won the chair leads in its own right, unless it must wait for recognition.
+        regulation = regulation_in_force(registry, frame)
+        is_waiting = regulation is not None and regulation.acting == "outgoing"
+        is_deputising = is_waiting or not named.chair.is_in_office
+    return ActingOfficers(chair, replaced, others, is_deputising)
+
+
+def years_as_of(
+    registry: Registry, frame: Frame, before: Frame, day: date, version: int
+) -> tuple[Frame, Frame]:
+    """
+    Return a year and the one before it without the officers' steps after *day*, as a paper of that day knows them.
+
+    The first chair of a year that was entered afterwards may be dated later than its papers. It counts if
+    nobody else could have signed them.
+    """
+    then = _officers_until(registry, frame, day, version, keeps_first=False)
+    before = _officers_until(registry, before, day, version, keeps_first=False)
+    is_named_later = then.chair is None and frame.chair is not None
+    if is_named_later and acting_chair(registry, then, before, day, version) is None:
+        then = _officers_until(registry, frame, day, version, keeps_first=True)
+    return then, before
 
 
 def former_officers(

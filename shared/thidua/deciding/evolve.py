@@ -17,7 +17,7 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
 from thidua.deciding._key_offices import former_office_changes, key_office_changes
 from thidua.deciding._name_changes import name_changes
-from thidua.deciding._officers import STATUS_AFTER, OfficerDecision
+from thidua.deciding._officers import STATUS_AFTER, OfficerDecision, day_of
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import apply_permission_change
 from thidua.deciding._typing_errors import STATEMENT_LASTS
@@ -81,32 +81,34 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911 - 
             item = withdrawn_event_data(withdrawal)
             if isinstance(item, OfficerDecision):
                 return _undo_officer_status_change(
-                    frame, item.office, item.unit, STATUS_AFTER[type(item)]
+                    frame, item.office, item.unit, STATUS_AFTER[type(item)], event
                 )
             return frame
         case b.OfficerElectionAnnulled(office=office, unit=unit) if (
             event.data.for_year == frame.year
         ):
-            return _undo_officer_status_change(frame, office, unit, "elected")
+            return _undo_officer_status_change(frame, office, unit, "elected", event)
         case b.ChairElected(unit=unit, for_year=year) if year == frame.year:
-            return with_officer(frame, "chair", Officer(unit, "elected", event.hash))
+            return with_officer(frame, "chair", Officer(unit, "elected", event.hash, day=event.day))
         case b.DeputyElected(unit=unit, for_year=year) if year == frame.year:
-            return with_officer(frame, "deputy", Officer(unit, "elected", event.hash))
+            return with_officer(
+                frame, "deputy", Officer(unit, "elected", event.hash, day=event.day)
+            )
         case _:
             return frame
 
 
 def _after_officer_decision(frame: Frame, decision: OfficerDecision, event: Event) -> Frame:
-    officer = Officer(decision.unit, STATUS_AFTER[type(decision)], event.hash)
+    officer = Officer(decision.unit, STATUS_AFTER[type(decision)], event.hash, day=day_of(decision))
     if isinstance(decision, b.OfficerTermEnded):
         officer = replace(officer, ended_on=decision.ended_on)
     if event.correction is None:
         return with_officer(frame, decision.office, officer)
-    # Of all that a correction can change, the frame keeps only the day on which a term ended.
+    # Of all that a correction can change, the frame keeps only the day.
     steps = list(frame.appointments)
     for index, (office, old) in reversed(list(enumerate(steps))):
         if (office, old.unit, old.status) == (decision.office, officer.unit, officer.status):
-            steps[index] = (office, replace(old, ended_on=officer.ended_on))
+            steps[index] = (office, replace(old, ended_on=officer.ended_on, day=officer.day))
             break
     return frame._with_only(steps)
 
@@ -120,7 +122,9 @@ def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
     return frame._with_officer(office, officer)
 
 
-def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: str) -> Frame:
+def _undo_officer_status_change(
+    frame: Frame, office: str, unit: str, status: str, event: Event
+) -> Frame:
     """
     Return a cycle's shared state *frame* with one step of an officer's appointment undone.
 
@@ -135,6 +139,8 @@ def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: st
     matches = [index for index in own if frame.appointments[index][1].status == status]
     if not matches:
         return frame
+    if frame.appointments[matches[-1]][1]._is_naming:
+        frame = replace(frame, undone=(*frame.undone, (office, unit, event.hash)))
     return frame._with_only(
         step
         for index, step in enumerate(frame.appointments)

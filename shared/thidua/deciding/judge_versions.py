@@ -543,7 +543,28 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "The authority can end the term of a chair or deputy (officer-term-ended). The deputy then acts as chair until the seat is filled.",
         ),
     ),
-    11: (),
+    11: (
+        Bilingual(
+            "Cụm phó được bầu hoặc được cử làm Cụm trưởng của chính năm đó khi khuyết Cụm trưởng, và thôi làm Cụm phó khi được công nhận hoặc được cử.",
+            "A year's deputy can be elected or appointed to that year's vacant chair. It leaves its own seat when it is recognised or appointed.",
+        ),
+        Bilingual(
+            "Ngày thôi giữ chức danh không được trước ngày được bầu hoặc được cử, kể cả khi đính chính.",
+            "A term cannot end before its holder was named, also not by a correction.",
+        ),
+        Bilingual(
+            "Không hủy được kết quả bầu khi chức danh đó đã có đơn vị kế nhiệm.",
+            "An election cannot be annulled once its seat has a later holder.",
+        ),
+        Bilingual(
+            "Nếu quy định để đơn vị cũ điều hành khi chờ công nhận, Cụm phó điều hành đến khi Cụm trưởng được bầu bổ sung được công nhận.",
+            "Where the outgoing unit acts until recognition, the deputy acts until the winner of a by-election is recognised.",
+        ),
+        Bilingual(
+            "Văn bản giấy có ngày trước ngày bầu hoặc cử đơn vị kế nhiệm được nhập thay đơn vị điều hành vào ngày đó.",
+            "A paper that is dated before a successor was named is recorded for the unit that acted on that day.",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import lru_cache
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from thidua._former_attributes import former_attributes
@@ -20,10 +21,16 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
+from thidua.deciding._dated_officers import has_later_steps, steps_until, with_promotions
 from thidua.deciding._name_changes import NameChange
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import RecordingPermissions
-from thidua.deciding._rule_versions import CHAIR_SUCCESSION_SINCE, MEMBERS_OF_THE_CYCLE_YEAR_SINCE
+from thidua.deciding._rule_versions import (
+    CHAIR_SUCCESSION_SINCE,
+    DEPUTY_ACTS_UNTIL_RECOGNITION_SINCE,
+    MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
+    SUCCESSOR_ACTS_FROM_ITS_DAY_SINCE,
+)
 from thidua.deciding.frozen import replace
 from thidua.words._years import year_dates
 from thidua.words.terms import Terms, by_name
@@ -365,6 +372,12 @@ class Officer:
     by: str
     ended_on: date | None = field(default=None, kw_only=True)
     """The first day out of office, if the term was ended."""
+    day: date | None = field(default=None, kw_only=True, compare=False, repr=False)
+    """The day of the election or decision that gave the unit this status."""
+
+    @property
+    def _is_naming(self) -> bool:
+        return self.status in {"elected", "carried-over"}
 
     @property
     def is_in_office(self) -> bool:
@@ -397,6 +410,8 @@ class Frame:
     """The grants to record on a unit's behalf, and the authors of the items that the service decides."""
     opened_at: datetime | None = field(default=None, compare=False)
     """When the year was first opened. Withdrawing the opening does not reset it."""
+    undone: tuple[tuple[str, str, str], ...] = field(default=(), compare=False, repr=False)
+    """The office and unit of each appointment or election that was withdrawn or annulled, with the hash of that event."""
 
     def _with_officer(self, office: str, officer: Officer) -> Frame:
         frame = replace(self, appointments=(*self.appointments, (office, officer)))
@@ -434,10 +449,9 @@ class Frame:
         unvacated = set()
         for office, officer in self.appointments:
             is_known = any((held, one.unit) == (office, officer.unit) for held, one in kept)
-            is_naming = officer.status in {"elected", "carried-over"}
             if officer.ended_on and day < officer.ended_on:
                 unvacated.add(office)
-            elif office not in unvacated or (is_known and not is_naming):
+            elif office not in unvacated or (is_known and not officer._is_naming):
                 kept.append((office, officer))
         return self._with_only(kept)
 
@@ -575,6 +589,50 @@ def heirs(registry: Registry, unit: str, day: date) -> tuple[str, ...]:
     return tuple(dict.fromkeys(heir for into in record.into for heir in heirs(registry, into, day)))
 
 
+def _officers_until(
+    registry: Registry, frame: Frame, day: date, version: int, *, keeps_first: bool
+) -> Frame:
+    """Return a year's officers on *day*, as :func:`steps_until` gives them."""
+    if not has_later_steps(frame, day):
+        return with_promotions(frame, version)
+    deputies = registry.organised(frame.cluster, frame.year).deputies
+    members = members_since(registry, frame, day)
+    return steps_until(frame, day, version, deputies, members, keeps_first=keeps_first)
+
+
+def _role_holders(registry: Registry, frame: Frame, day: date, version: int) -> Frame:
+    """Return the officers from whom judge *version* takes the roles of *day*."""
+    if version < SUCCESSOR_ACTS_FROM_ITS_DAY_SINCE:
+        return frame._on(day)
+    # A year's pledge is signed, and a past year is entered, before the day on which its first chair is named.
+    return _officers_until(registry, frame, day, version, keeps_first=True)
+
+
+def _previous_role_holders(
+    registry: Registry, frame: Frame, before: Frame, day: date, version: int
+) -> Frame:
+    """Return the officers of the year *before*, or none if they can no longer act in the year *frame*."""
+    if _is_refilling_chair(registry, frame, version):
+        return before._with_only(())
+    return _role_holders(registry, before, day, version)
+
+
+def _is_refilling_chair(registry: Registry, frame: Frame, version: int) -> bool:
+    """Return whether the year's latest chair was named after another had left office during the year."""
+    if version < DEPUTY_ACTS_UNTIL_RECOGNITION_SINCE:
+        return False
+    steps = [step for office, step in frame.appointments if office == "chair"]
+    last_steps = [step for step, following in pairwise(steps) if following._is_naming]
+    if not last_steps:
+        return False
+    first, _ = cycle_date_range(registry, frame)
+    members = members_since(registry, frame, first)
+    return any(
+        step.ended_on >= first if step.ended_on else step.is_in_office and step.unit in members
+        for step in last_steps
+    )
+
+
 def acting_chair(
     registry: Registry, frame: Frame, before: Frame, day: date, version: int = 1
 ) -> str | None:
@@ -590,9 +648,10 @@ def acting_chair(
     them acts.
 
     The deputy also acts for a chair whose term was ended. The previous year's officers then do not return.
+    From version 11, the deputy is the outgoing unit for a seat that was vacated during its year.
     """
-    frame = frame._on(day)
-    before = before._on(day)
+    frame = _role_holders(registry, frame, day, version)
+    before = _previous_role_holders(registry, frame, before, day, version)
     if (
         version >= CHAIR_SUCCESSION_SINCE
         or frame._ended_terms("chair")
@@ -626,6 +685,7 @@ def _acting_chair_v2(
     if frame._ended_terms("chair"):
         outgoing_chair = None
     chairs: tuple[Officer | None, ...] = (current_chair,)
+    last_resort: list[str] = []
     if current_chair is None or current_chair.status == "refused":
         chairs = (outgoing_chair,)
     elif (
@@ -634,6 +694,9 @@ def _acting_chair_v2(
         and regulation.acting == "outgoing"
     ):
         chairs = (outgoing_chair, current_chair)
+        if _is_refilling_chair(registry, frame, version):
+            chairs = ()
+            last_resort = [current_chair.unit]
     officers = [
         officer.unit
         for officer in (*chairs, _current_deputy(frame, before))
@@ -643,6 +706,7 @@ def _acting_chair_v2(
     officers += _earlier_deputies_in_office(
         registry, _cycle_of_current_deputies(frame, before), members
     )
+    officers += last_resort
     for unit in officers:
         if unit in members:
             return unit
@@ -662,7 +726,8 @@ def acting_deputy(
     If no deputy was elected, the deputy of the previous year (*before*) stays in office as long as that
     year's chair does.
     """
-    deputy = _current_deputy(frame._on(day), before._on(day))
+    frame = _role_holders(registry, frame, day, version)
+    deputy = _current_deputy(frame, _previous_role_holders(registry, frame, before, day, version))
     if deputy is None or not deputy.is_in_office:
         return None
     return deputy.unit if deputy.unit in active_members(registry, frame, day, version) else None
@@ -671,7 +736,7 @@ def acting_deputy(
 def more_deputies(registry: Registry, frame: Frame, day: date, version: int = 1) -> tuple[str, ...]:
     """Return a cycle's deputies other than the most recently named one, for a cluster that has several."""
     return _earlier_deputies_in_office(
-        registry, frame, active_members(registry, frame, day, version)
+        registry, with_promotions(frame, version), active_members(registry, frame, day, version)
     )
 
 
@@ -680,7 +745,9 @@ def acting_deputies(
 ) -> tuple[str, ...]:
     """Return every unit that has the role of deputy on *day*, in order of appointment."""
     members = active_members(registry, frame, day, version)
-    in_office = _cycle_of_current_deputies(frame._on(day), before._on(day))
+    in_office = _cycle_of_current_deputies(
+        _role_holders(registry, frame, day, version), _role_holders(registry, before, day, version)
+    )
     earlier = _earlier_deputies_in_office(registry, in_office, members)[::-1]
     latest = acting_deputy(registry, frame, before, day, version)
     if latest is None:

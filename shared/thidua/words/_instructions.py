@@ -41,7 +41,7 @@ _OWN_WORDING: Final = {
     "exception-granted": "grant an exception",
     "file-taken-down": "take down the file",
     "membership-started": "add a member",
-    "officer-carried-over": "enter the current officer",
+    "officer-carried-over": "name an officer",
     "officer-term-ended": "end an officer's term",
     "participation-registered": "register for the year",
     "period-reported": "submit the periodic report",

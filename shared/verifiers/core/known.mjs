@@ -47,7 +47,7 @@ export const EVENT_NAMES = new Map([
   ["thidua.ballots.key-share-destroyed.v1", "hủy mảnh khóa"],
   ["thidua.ballots.minutes-issued.v1", "thông qua biên bản"],
   ["thidua.ballots.nomination-submitted.v1", "giới thiệu"],
-  ["thidua.ballots.officer-carried-over.v1", "giữ vai trò từ năm trước"],
+  ["thidua.ballots.officer-carried-over.v1", "ghi tên Cụm trưởng, Cụm phó"],
   ["thidua.ballots.officer-election-annulled.v1", "hủy kết quả bầu Cụm trưởng, Cụm phó"],
   ["thidua.ballots.officer-recognised.v1", "công nhận Cụm trưởng, Cụm phó"],
   ["thidua.ballots.officer-term-ended.v1", "cho thôi làm Cụm trưởng, Cụm phó"],

@@ -16,7 +16,7 @@ from services.door.recent_events import RecentEventCache
 from services.door.responses import dry_run_response
 from services.portal.core.documents import blocks as a
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.features.conference.conference import conference_view
+from services.portal.features.conference.conference import titles_awarded_by_consensus
 from services.portal.features.documents.catalogue import available_documents, build_document
 from services.reporting.database import open_engine
 from services.reporting.projections.pledge.pledge_queries import find_pledge
@@ -174,7 +174,7 @@ def test_a_conference_shows_who_was_proposed_without_a_ballot(
         one.data.title: {*one.data.units} for one in events if isinstance(one.data, b.TitleAgreed)
     }
     with read_snapshot(engine) as read:
-        shown = conference_view(read, events[-1].subject, ()).consent
+        shown = titles_awarded_by_consensus(read, events[-1].subject)
     assert {title: {*units} for title, units in shown.items()} == agreed
     assert agreed.keys() == {*templates()[kind].organisation.get("by_consent", ())}
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import date, datetime
 from functools import wraps
-from typing import TYPE_CHECKING, Final, Literal, Self, TypeVar
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Self, TypeVar
 
+from services.ballots.domain.conference.standing import may_review_year, meetings_of_kind
 from services.ballots.domain.event_context import (
     EventContext,
     check_membership,
@@ -44,6 +45,14 @@ Events = (
 )
 
 
+class Convening(NamedTuple):
+    """What was known when a meeting was convened: the hashes of the officers' events, and whether there was a ranking."""
+
+    day: date
+    officer_events: frozenset[str]
+    is_ranked: bool
+
+
 @dataclass(frozen=True)
 class Conference:
     """The state of a conference (*hội nghị*), including its presiding unit, attendees and counting board."""
@@ -58,6 +67,13 @@ class Conference:
     starts: datetime | None = None
     resumed: bool = False
     remote: frozenset[str] = frozenset()
+    resumes: datetime | None = field(default=None, compare=False)
+    convening: Convening | None = field(default=None, compare=False)
+
+    @property
+    def sitting_starts(self) -> datetime | None:
+        """The time for which the meeting is called now. An adjournment need not name one."""
+        return self.resumes if self.state == "adjourned" else self.starts
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -309,7 +325,7 @@ def _invalid_counting_board_refusal(expected: str, given: str) -> Refused:
 def evolve(cycle: Cycle, event: Event) -> Cycle:
     match event.data:
         case b.ConferenceConvened(conference=name, starts=starts):
-            convened = cycle.conferences.get(name, Conference(name))
+            convened = cycle.conferences.get(name) or _new_conference(name, cycle, event)
             return cycle.with_conference(replace(convened, starts=starts))
         case b.ConferenceOpened(conference=name) if event.correction is None:
             opened = replace(
@@ -321,8 +337,9 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
                 resumed=cycle.conferences[name].state == "adjourned",
             )
             return cycle.with_conference(opened)
-        case b.ConferenceAdjourned(conference=name):
-            return cycle.with_conference(replace(cycle.conferences[name], state="adjourned"))
+        case b.ConferenceAdjourned(conference=name, resumes=resumes):
+            adjourned = replace(cycle.conferences[name], state="adjourned", resumes=resumes)
+            return cycle.with_conference(adjourned)
         case b.ConferenceTakenOver(conference=name) | b.ConferenceOpened(conference=name):
             return cycle.with_conference(replace(cycle.conferences[name], presiding=event.unit))
         case b.AttendanceRecorded(conference=name, present=present, remote=remote):
@@ -342,6 +359,13 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
             return cycle
 
 
+def _new_conference(name: str, cycle: Cycle, event: Event) -> Conference:
+    frame = cycle.frame
+    known = {step.by for _, step in frame.appointments} | {by for _, _, by in frame.undone}
+    is_ranked = cycle.considered.ranking is not None
+    return Conference(name, convening=Convening(event.day, frozenset(known), is_ranked))
+
+
 def undo(cycle: Cycle, item: Events) -> Cycle | None:
     conference = cycle.conferences.get(item.conference)
     if conference is None:
@@ -350,7 +374,9 @@ def undo(cycle: Cycle, item: Events) -> Cycle | None:
         case b.ConferenceConvened():
             return replace(cycle, conferences=omit(cycle.conferences, conference.name))
         case b.ConferenceOpened() if conference.state != "convened":
-            earlier = Conference(conference.name, starts=conference.starts)
+            earlier = Conference(
+                conference.name, starts=conference.starts, convening=conference.convening
+            )
         case b.ConferenceAdjourned() if conference.state == "adjourned":
             earlier = replace(conference, state="open")
         case b.ConferenceClosed() if conference.state == "closed":
@@ -442,7 +468,10 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
     convened = b.ConferenceConvened(
         conference=free_name("hoi-nghi", cycle.conferences), starts=context.event.rx, place=TEXT
     )
-    is_required = ranking is not None and not cycle.conferences
+    is_under_way = any(one.state != "closed" for one in cycle.conferences.values())
+    is_required = (
+        ranking is not None and not is_under_way and not meetings_of_kind("year-end", context)
+    )
     yield Offer(
         convened, subject, frozenset({"starts", "place", "agenda"}), until, is_required=is_required
     )
@@ -477,7 +506,9 @@ def _available_open_or_take_over_actions(
     absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
     name, subject = conference.name, context.frame.subject
     opened = b.ConferenceOpened(conference=name, chair_absent=absent)
-    yield Offer(opened, subject, frozenset(input_fields), conference.starts, is_required=is_chair)
+    yield Offer(
+        opened, subject, frozenset(input_fields), conference.sitting_starts, is_required=is_chair
+    )
     takeover = b.ConferenceTakenOver(conference=name, chair_absent=absent)
     is_unfinished = conference.state == "open" or conference.minuted_at is None
     is_stalled = is_unfinished and conference.presiding in context.former_officers
@@ -497,7 +528,7 @@ def _available_agenda_actions(conference: Conference, context: EventContext) -> 
     yield Offer(attending, subject, lists, is_required=not conference.attending)
     if ranking is not None and conference.accepted != ranking.version:
         accepted = b.ScoresAccepted(conference=name, ranking=ranking.version)
-        yield Offer(accepted, subject, is_required=True)
+        yield Offer(accepted, subject, is_required=may_review_year(conference, context))
     yield from _available_counting_board_actions(conference, context, members)
     adjourned = b.ConferenceAdjourned(conference=name, reason=TEXT)
     yield Offer(adjourned, subject, frozenset({"reason", "resumes"}))

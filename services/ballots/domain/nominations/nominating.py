@@ -16,7 +16,6 @@ from services.ballots.domain.event_context import (
     check_recipient_kind,
     check_responsible_publisher,
     find_title,
-    office_occupancy,
 )
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.topic import Topic
@@ -213,7 +212,7 @@ def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[
     presides = presides and context.event.unit not in context.former_officers
     for frame in context.election_years:
         for office in OFFICES:
-            seat = office_occupancy(office, frame, context.registry, context.day, context.version)
+            seat = context.occupancy(office, frame)
             if seat.blocking_holder() is not None:
                 continue
             # A unit cannot be elected to both offices.

@@ -11,6 +11,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final, cast
 
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
+from services.ballots.domain.conference.standing import seats_of
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -369,6 +370,10 @@ def _drafting_actions(context: EventContext, question: Question) -> Iterator[Off
     cycle = context.cycle
     frame = context.frame
     for_year = frame.year + 1 if question.about in OFFICES else None
+    if for_year and any(
+        seat.office == question.about and seat.requires("election") for seat in seats_of(context)
+    ):
+        for_year = frame.year
     conference = conference_presided_by_unit(context)
     trustees = possible_trustees(context, conference, ())[:_MEMBER_TRUSTEE_COUNT]
     drafted = s.ElectionDrafted(

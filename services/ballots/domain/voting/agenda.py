@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.ballots.domain.event_context import check_candidate, office_occupancy
+from services.ballots.domain.conference.standing import seats_of
+from services.ballots.domain.event_context import check_candidate
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.nominations.nominating import check_eligibility, nominated_or_all
 from services.ballots.domain.voting.opening import (
@@ -23,6 +24,8 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
     from services.ballots.domain.voting.ballot import Ballot
     from thidua.contracts.rulebook import Question
@@ -50,7 +53,7 @@ class NextVote(NamedTuple):
 @dataclass(frozen=True)
 class AgendaItem:
     """
-    The voting state of one award title or office. Officers are elected for the following year (``for_year``).
+    The voting state of one award title or office. Officers are elected for ``for_year``: the next year or, in a by-election, this one.
 
     ``ballots`` includes the void ones, and ``sitting`` lists the units that already hold the office. At most
     one of ``next_vote`` and ``open_tie`` is set.
@@ -73,11 +76,11 @@ class AgendaItem:
         return vote
 
 
-def agenda_item(context: EventContext, question: Question, next_year: Frame) -> AgendaItem:
-    """Return the voting state of one award title or office; the officers of *next_year* determine which offices are vacant."""
+def agenda_item(context: EventContext, question: Question, year: Frame) -> AgendaItem:
+    """Return the voting state of one award title or office; the officers of *year* determine which offices are vacant."""
     about, cycle = question.about, context.cycle
-    for_year = next_year.year if about in OFFICES else None
-    holders = office_occupancy(about, next_year, context.registry, context.day, context.version)
+    for_year = year.year if about in OFFICES else None
+    holders = context.occupancy(about, year)
     sitting = holders.held if for_year else ()
     ballots = tuple(
         item for item in cycle.ballots.values() if item.ballot_topic_key == (about, for_year)
@@ -125,10 +128,26 @@ def suggested_nominees(context: EventContext, item: AgendaItem, vote: NextVote) 
     eligible = tuple(one.unit for one in vote.candidates if one.obstacle is None)
     if vote.previous:
         return eligible
-    drafts = [one.draft for one in context.cycle.elections.values() if one.draft.about == about]
+    if item.for_year:
+        eligible = without_leavers(context, about, item.for_year, eligible)
+    drafts = [
+        one.draft
+        for one in context.cycle.elections.values()
+        if one.draft.about == about and item.for_year in {None, one.draft.for_year}
+    ]
     if drafts:
         return tuple(unit for unit in eligible if unit in drafts[-1].nominees) or eligible
     return nominated_or_all(context, about, item.for_year, eligible)
+
+
+def without_leavers(
+    context: EventContext, office: str, year: int, eligible: Sequence[str]
+) -> tuple[str, ...]:
+    """Return the *eligible* units to suggest for an office. One that has just left it may stand, but is not suggested."""
+    if year != context.frame.year:
+        return tuple(eligible)
+    leavers = {seat.leaver for seat in seats_of(context) if seat.office == office}
+    return tuple(unit for unit in eligible if unit not in leavers) or tuple(eligible)
 
 
 def candidates_for_award_title(context: EventContext, title: str) -> tuple[Candidate, ...]:

@@ -7,9 +7,11 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
-from services.ballots.domain.event_context import check_candidate, office_occupancy
+from services.ballots.domain.conference.standing import may_review_year, meetings_of_kind, seats_of
+from services.ballots.domain.event_context import check_candidate
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.nominations.nominating import nominated_or_all
+from services.ballots.domain.voting.agenda import without_leavers
 from services.ballots.domain.voting.places import (
     check_nominee_not_already_voted_on,
     next_round_nominees,
@@ -27,7 +29,6 @@ if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
     from services.ballots.domain.voting.ballot import Ballot
-    from thidua.deciding.registry import Frame
 
 _DAY: Final = timedelta(days=1)
 _CONFERENCE_ROLL_CALL_DURATION: Final = timedelta(minutes=5)
@@ -85,9 +86,7 @@ def _available_first_round_actions(
                 yield replace(opened, is_required=opened.is_required and not held and not agreed)
             continue
         for frame in context.election_years:
-            holders = office_occupancy(
-                question.about, frame, context.registry, context.day, context.version
-            )
+            holders = context.occupancy(question.about, frame)
             nominees = _office_nominees(
                 question.about, frame.year, holders.barred | {*holders.held}, context
             )
@@ -98,23 +97,27 @@ def _available_first_round_actions(
                 # Opening an election is not required until a unit has been nominated.
                 named = any((question.about, unit, frame.year) in nominations for unit in nominees)
                 is_required = opened.is_required and named
-                yield replace(
-                    opened,
-                    is_required=is_required or _awaits_new_election(question.about, frame, context),
-                )
+                if frame is context.frame:
+                    is_required = is_required or _owes_by_election(question.about, context)
+                elif conference is not None:
+                    is_required = is_required and may_review_year(
+                        cycle.conferences[conference], context
+                    )
+                yield replace(opened, is_required=is_required)
 
 
-def _awaits_new_election(office: str, year: Frame, context: EventContext) -> bool:
-    """Return whether this year's holder of an office was refused recognition, and no vote on another has begun."""
-    named = [year.chair]
-    if office == "deputy":
-        named = [year.deputy, *year.further]
-    if year.year != context.frame.year or not any(one and one.status == "refused" for one in named):
+def _owes_by_election(office: str, context: EventContext) -> bool:
+    """Return whether the publisher has to open the vote on a vacated seat, because no other step leads to it."""
+    if not any(one.office == office and one.requires("election") for one in seats_of(context)):
         return False
-    ballots = context.cycle.ballots.values()
-    return not any(
-        (one.about, one.for_year, one.state) == (office, year.year, "open") for one in ballots
-    )
+    for ballot in context.cycle.ballots.values():
+        is_same = ballot.ballot_topic_key == (office, context.frame.year)
+        if is_same and ballot.tied_nominees and ballot.tied and ballot.tied.left_to:
+            return False
+    if conference_presided_by_unit(context) is not None:
+        return True
+    is_called = any(one.state != "closed" for one in meetings_of_kind("by-election", context))
+    return not is_called and not context.is_meeting
 
 
 def _available_consensus_actions(
@@ -203,7 +206,7 @@ def _office_nominees(
         for unit in members
         if unit not in barred and unit not in context.cycle.counting_board_units
     ]
-    return nominated_or_all(context, office, year, eligible)
+    return nominated_or_all(context, office, year, without_leavers(context, office, year, eligible))
 
 
 def _available_extend_and_void_actions(ballot: Ballot, context: EventContext) -> Iterator[Offer]:

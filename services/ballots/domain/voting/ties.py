@@ -26,6 +26,7 @@ from services.ballots.domain.voting.places import (
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._dated_officers import with_promotions
 from thidua.deciding._rule_versions import (
     FREE_PLACES_VOTED_AGAIN_SINCE,
     TIE_DECISION_CHECKED_LIKE_BALLOT_SINCE,
@@ -97,7 +98,8 @@ def _check_publisher_may_resolve_tie(
             return _wrong_role_refusal(context, Phrase.CHAIR, Phrase.DEPUTY)
         if tied.left_to == "lots":
             return state_fault(Phrase.LOTS_ARE_DRAWN, Phrase.DECISION_OF_THE_CONFERENCE)
-        named = (cycle.frame.chair, cycle.frame.deputy)
+        frame = with_promotions(cycle.frame, context.version)
+        named = (frame.chair, frame.deputy)
         officers = [officer for officer in named if officer and officer.status != "ended"]
         deputies = more_deputies(context.registry, cycle.frame, context.day, context.version)
         leading = (*(officer.unit for officer in officers), *deputies, context.acting)

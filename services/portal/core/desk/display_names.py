@@ -30,6 +30,7 @@ from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import find_protest, read_unit_scores
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.ties import read_ties_by_ballot
+from thidua._language import Bilingual
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
@@ -462,6 +463,8 @@ def task_title(task: Task, names: DisplayNames) -> str:
         and position_of_replaced_submission(names._read, task) is not None
     ):
         action = RESUBMISSION_TITLES[task.event_name][names._formatter.english]
+    if filling := _action_on_vacated_seat(task, names):
+        action = filling.en if language == "en" else filling.vi
     if language == "vi":
         action = names._formatter.terms.say(action)
     parts = (
@@ -474,6 +477,22 @@ def task_title(task: Task, names: DisplayNames) -> str:
         # Name the year being opened, because the page belongs to a different year.
         details = names._formatter.year_span(task.offer.subject)
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
+
+
+def _action_on_vacated_seat(task: Task, names: DisplayNames) -> Bilingual | None:
+    """Return the name of a task that fills a vacated seat."""
+    cycle = task.offer.subject
+    match task.offer.data:
+        case b.OfficerCarriedOver(office=office):
+            wanted: str = office
+            action = Bilingual("cử đơn vị thay", "appoint a successor")
+        case b.BallotOpened(about=about, for_year=year) if year == parse_subject(cycle).year:
+            wanted = about
+            action = Bilingual("tổ chức bầu bổ sung", "hold a by-election")
+        case _:
+            return None
+    seats = names._ledger.seats(cycle, names._day)
+    return action if any(seat.office == wanted and seat.is_vacated for seat in seats) else None
 
 
 def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str | None:

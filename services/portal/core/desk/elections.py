@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, get_args
 
 from services.portal.core.field_names import dumped_event_field
-from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.conference.standing import list_year_end_conferences
 from services.reporting.projections.voting.ballot_queries import awaited_repeats
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
@@ -27,7 +27,7 @@ def is_election_ahead(ledger: Ledger, read: ReadSnapshot, cycle: str, office: st
         return False
     if before.rulebook and all(one.about != office for one in before.rulebook.voting.questions):
         return False
-    states = {conference.state for conference in list_conferences(read, before.subject)}
+    states = {conference.state for conference in list_year_end_conferences(read, before.subject)}
     is_annulled = any(row["about"] == office for row in awaited_repeats(read, before.subject))
     return states != {"closed"} or is_annulled
 
@@ -59,7 +59,7 @@ def _voting_warning(
         return
     # A seat whose holder was refused, or has left, is this year's to fill.
     seats = request.ledger.seats(cycle, local_day(request.now))
-    if any(seat.office == office and not seat.is_held for seat in seats):
+    if any(seat.office == office and seat.term and seat.is_vacated for seat in seats):
         return
     if is_election_ahead(after, request.read, cycle, office):
         words = request.formatter.for_cycle(cycle)
@@ -73,6 +73,9 @@ def _voting_warning(
 def _naming_warning(
     request: DeskRequest, after: Ledger, cycle: str, data: Mapping[str, Any]
 ) -> Iterator[str]:
+    seats = request.ledger.seats(cycle, local_day(request.now))
+    if any(seat.office == data["office"] and seat.term and seat.is_vacated for seat in seats):
+        return
     if is_election_ahead(after, request.read, cycle, data["office"]):
         words = request.formatter.for_cycle(cycle)
         office = words.label("office", data["office"])

@@ -56,7 +56,7 @@ _NOTE: Final = Word("ghi chú", "a note")
 _REASON: Final = Word("lý do, minh chứng", "reasons and evidence")
 CELLS: Final[Mapping[type[EventData], TaskCell]] = {
     u.CycleOpened: TaskCell("quy-che", "quy-che/can-cu"),
-    b.OfficerCarriedOver: TaskCell("quy-che", "lanh-dao/0"),
+    b.OfficerCarriedOver: TaskCell("quy-che", "lanh-dao/{seat}"),
     u.RulebookAdoptedV5: TaskCell("quy-che", "quy-che/buoc-diem", Word("thang điểm, cách phân hạng, biểu quyết", "bands, tie-breaks and voting")),
     u.DeadlineExtended: TaskCell("quy-che", "gia-han/{deadline}"),
     u.ParticipationRegistered: TaskCell("giao-uoc", "dang-ky/{unit}/ngay", Word("nhiều danh hiệu, mục tiêu", "further titles and goals"), "dang-ky"),
@@ -91,6 +91,10 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
         frame = ledger.frame(offer.subject)
         if frame.rulebook is None and ledger.frame(frame.before).rulebook is not None:
             return cell._replace(key=KEEPS_RULEBOOK_KEY)
+    if isinstance(data, b.OfficerCarriedOver):
+        seats = ledger.seats(offer.subject, data.elected_on)
+        free = (n for n, seat in enumerate(seats) if seat.office == data.office and not seat.holder)
+        return cell._replace(key=cell.key.format(seat=next(free, 0)))
     fields = dict(data)
     if "adjustment" in fields and not _has_row(ledger, offer.subject, fields):
         fields["adjustment"] = MINUS if dumped_event_field(fields, "kind") == "minus" else BONUS

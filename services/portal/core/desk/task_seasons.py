@@ -14,6 +14,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts._subject import parse_subject
+from thidua.deciding._meetings import is_put_to_meeting
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
@@ -93,11 +94,10 @@ def early_conference_notice(request: DeskRequest, ledger: Ledger, cycle: str) ->
     if notice is None:
         return None
     seats = request.ledger.seats(cycle, local_day(request.now))
-    has_chair = any(seat.office == "chair" and seat.is_held for seat in seats)
-    is_vacant = request.ledger.frame(cycle).opened and not has_chair
-    if is_vacant and not is_election_ahead(ledger, request.read, cycle, "chair"):
-        # Such a year meets in order to elect its chair.
-        return None
+    for seat in filter(is_put_to_meeting, seats if request.ledger.frame(cycle).opened else ()):
+        if seat.term or not is_election_ahead(ledger, request.read, cycle, seat.office):
+            # Such a meeting is for a by-election.
+            return None
     return notice._replace(is_conference=True)
 
 

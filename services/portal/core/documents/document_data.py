@@ -17,6 +17,7 @@ from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.pledge.pledge_queries import last_pledge_year
 from services.reporting.projections.recording.offices import Office, find_office
+from services.reporting.projections.recording.records import day_of_entry
 from services.reporting.projections.registry.body_names import SHORT_BLANK
 from services.reporting.projections.registry.members import (
     day_within_year,
@@ -76,6 +77,7 @@ class DocumentData:
     signed_on: date | None = None
     cited_rulebook: int | Ranking | None = None
     cites_rules: bool = True
+    issued_on: date | None = None
 
     def as_of_date(
         self, moment: date | str | None, rulebook: int | Ranking | None = None
@@ -91,6 +93,16 @@ class DocumentData:
             day = to_day(moment)
         formatter = self.formatter.with_names_on(day)
         return replace(self, signed_on=day, cited_rulebook=rulebook, formatter=formatter)
+
+    def as_issued_at(self, position: int) -> DocumentData:
+        """
+        Return a copy of this data source for a paper that announces a later act, such as an invitation.
+
+        Its signer is the officer of the day on which the entry at *position* was recorded, or of the day that the
+        entry states. If the act itself was entered afterwards, the officer of the act's day signs.
+        """
+        day = day_of_entry(self.read, position)
+        return replace(self, issued_on=min(day, self.document_date))
 
     def precedes_signing(self, moment: date | str | None) -> bool:
         """Return whether the time *moment* is not later than the document's signing date."""
@@ -214,9 +226,7 @@ class DocumentData:
     @cached_property
     def officers(self) -> ActingOfficers:
         """The cluster's chair and deputy on the document's date."""
-        officers = acting_officers(self.read, self.cycle, self.document_date)
-        # The first chair of a year that was entered afterwards may be dated later than its documents.
-        return officers if officers.chair else acting_officers(self.read, self.cycle)
+        return acting_officers(self.read, self.cycle, self.issued_on or self.document_date)
 
     @cached_property
     def units(self) -> list[str]:

@@ -27,8 +27,9 @@ from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
 from thidua.contracts import service_of
 from thidua.contracts.envelope import outline
-from thidua.deciding._officers import ActingOfficers, Seat, named_seats, officers_on
+from thidua.deciding._officers import ActingOfficers, officers_on
 from thidua.deciding._opaque_state import OpaqueState
+from thidua.deciding._seats import Seat
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.registry import Frame, active_members, members_in_cycle_year
 from thidua.deciding.state import Folded
@@ -155,9 +156,8 @@ class Ledger:
         return officers_on(registry, frame, self.frame(frame.before), day, self.units.version())
 
     def seats(self, subject: str, day: date) -> list[Seat]:
-        """Return the offices for which a cycle has named a unit, as on *day*."""
-        frame = self.frame(subject)
-        return named_seats(self.registry(frame.authority), frame, day)
+        """Return the standing of a cycle's seats on *day*: the chair's, then the deputies'."""
+        return ballots.seats(self.ballots, subject, day)
 
     def commendation_titles(self, subject: str, commendation: str) -> frozenset[str]:
         """Return the codes of the titles with which a commendation may be proposed or granted."""

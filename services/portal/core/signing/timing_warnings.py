@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.desk.elections import election_warnings
 from services.portal.core.desk.task_seasons import CONFERENCE_OPENINGS, early_conference_notice
+from thidua.contracts.ballots import OfficerTermEnded
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -20,15 +21,28 @@ _OPENING_TYPES: Final = frozenset(kind.TYPE for kind in CONFERENCE_OPENINGS)
 def timing_warnings(
     request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
 ) -> list[str]:
-    """Warn if *envelopes*, which lead to the state *after*, forestall an election or begin a closing conference early."""
+    """Warn if *envelopes*, which lead to the state *after*, forestall an election, begin a closing conference early or leave a former officer its grant."""
     new = [one for one in envelopes if not one.get("correction")]
     warnings = list(election_warnings(request, after, new))
     for one in new:
+        if one["type"] == OfficerTermEnded.TYPE:
+            warnings += _grant_warning(request, after, one["subject"], one["data"]["unit"])
         if one["type"] not in _OPENING_TYPES:
             continue
         if notice := early_conference_notice(request, after, one["subject"]):
             warnings.append(_early_conference_warning(request, notice))
     return list(dict.fromkeys(warnings))
+
+
+def _grant_warning(request: DeskRequest, after: Ledger, cycle: str, unit: str) -> list[str]:
+    if not after.frame(cycle).recording.units_granted_to(unit):
+        return []
+    words = request.formatter.for_cycle(cycle)
+    warning = words.t(
+        "vẫn được nhập thay các đơn vị khác sau khi thôi chức danh. Ký xong, có thể chấm dứt quyền này ở bàn làm việc.",
+        "keeps its right to record for other units after its term. Once you have signed, your desk offers to end that right.",
+    )
+    return [f"{words.name(unit)} {warning}"]
 
 
 def _early_conference_warning(request: DeskRequest, notice: EarlyNotice) -> str:

@@ -9,6 +9,7 @@ from services.portal.core.field_names import event_field
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.projections.conference.standing import list_year_end_conferences
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
@@ -26,13 +27,15 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
+from thidua.deciding._meetings import is_by_election
 from thidua.deciding._officers import ActingOfficers
 from thidua.deciding.registry import heirs
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
     from datetime import date
 
+    from services.ballots.queries import YearEndState
     from services.portal.core.desk.tasks import Task
     from services.portal.core.ledger.ledger import Ledger
     from services.reporting.snapshot import ReadSnapshot
@@ -65,6 +68,11 @@ _NEXT_YEAR: Final = "pledge"
 _FIGURES: Final = ("returned", "valid", "invalid", "marks")
 
 
+def item_key(about: str, for_year: int | None, year: int) -> str:
+    """Return the key of a vote on the agenda of *year*. A title's code has no capital letter, so a by-election's key is free."""
+    return about.capitalize() if is_by_election(about, for_year, year) else about
+
+
 class Nominee(NamedTuple):
     """A nominated unit, the units that nominated it, and whether it is eligible (``None`` if it runs for an office)."""
 
@@ -81,6 +89,7 @@ class AgendaItem(NamedTuple):
     nominees: tuple[Nominee, ...]
     barred: tuple[EligibilityResult, ...]
     ballots: tuple[BallotDetails, ...]
+    key: str
 
     @property
     def is_settled(self) -> bool:
@@ -112,6 +121,8 @@ class ConferenceView:
     consent: Mapping[str, list[str]]
     ahead: Pledge | None
     year: int
+    reviews_year: bool = True
+    """False for a meeting that only holds a by-election."""
 
     @property
     def attendee_count(self) -> int:
@@ -168,60 +179,85 @@ class ConferenceView:
         )
 
 
-def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) -> ConferenceView:
-    """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
+def conference_view(
+    read: ReadSnapshot, cycle: str, members: tuple[str, ...], state: YearEndState
+) -> ConferenceView:
+    """Return the view of a cycle's current meeting; *members* are the cluster's current units."""
     year = parse_subject(cycle).year
-    conferences = list_conferences(read, cycle)
+    meeting = state.meeting_or_next
+    reviews_year = state.reviews_year(meeting)
+    conferences = [one for one in list_conferences(read, cycle) if one.conference == meeting.name]
+    if not conferences and reviews_year:
+        conferences = list_year_end_conferences(read, cycle)
     rules = find_rulebook(read, cycle)
     voting = None if rules is None else rules.rules.voting
-    verdicts = list_eligibility_results(read, cycle)
-    nominations = list_nominations(read, cycle)
     full = [ballot_details(read, cycle, item.ballot) for item in list_ballots(read, cycle)]
-    ballots = [item for item in full if item is not None and item.ballot.state != "void"]
+    ballots = [
+        item
+        for item in full
+        if item is not None and item.ballot.state != "void"
+        if _belongs_on_screen(item.ballot, meeting.name, year)
+    ]
     known = {*OFFICES, *title_names(read, cycle), *(item.ballot.about for item in ballots)}
-    matters = []
-    if voting is not None:
-        for question in voting.questions:
-            about = question.about
-            if about not in known:
-                continue
-            for_year = year + 1 if about in OFFICES else None
-            title_verdicts = [item for item in verdicts if item.title == about]
-            by: dict[str, list[str]] = {}
-            for item in nominations:
-                if item["about"] == about and item["for_year"] == (for_year or year):
-                    by.setdefault(item["nominee"], []).append(item["by"])
-            verdict_by_unit = {item.unit: item for item in title_verdicts}
-            matters.append(
-                AgendaItem(
-                    about,
-                    for_year,
-                    tuple(
-                        Nominee(unit, tuple(nominators), verdict_by_unit.get(unit))
-                        for unit, nominators in by.items()
-                    ),
-                    tuple(item for item in title_verdicts if not item.eligible),
-                    tuple(
-                        item
-                        for item in ballots
-                        if item.ballot.about == about and item.ballot.for_year in {None, for_year}
-                    ),
-                )
-            )
+    asked = [(item.question.about, item.for_year) for item in state.by_elections(meeting)]
+    if voting is not None and reviews_year:
+        listed = (one.about for one in voting.questions if one.about in known)
+        asked += ((about, year + 1 if about in OFFICES else None) for about in listed)
     return ConferenceView(
         conferences[-1] if conferences else None,
         acting_officers(read, cycle),
         members,
         0 if voting is None else voting.quorum.needed(len(members)),
         max(ranking_versions(read, cycle), default=None),
-        tuple(matters),
-        _titles_awarded_by_consensus(read, cycle),
+        tuple(_agenda_items(read, cycle, asked, ballots)),
+        titles_awarded_by_consensus(read, cycle) if reviews_year else {},
         find_pledge(read, next_year(cycle, year + 1)),
         year,
+        reviews_year,
     )
 
 
-def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
+def _belongs_on_screen(ballot: Ballot, meeting: str, year: int) -> bool:
+    """Return whether a ballot concerns a *meeting*. A by-election that was decided elsewhere is no news to it."""
+    is_over = is_by_election(ballot.about, ballot.for_year, year) and ballot.state == "decided"
+    return ballot.conference == meeting or not is_over
+
+
+def _agenda_items(
+    read: ReadSnapshot,
+    cycle: str,
+    asked: Iterable[tuple[str, int | None]],
+    ballots: Sequence[BallotDetails],
+) -> Iterator[AgendaItem]:
+    """Yield the item of each title, or office and year, that is *asked*."""
+    year = parse_subject(cycle).year
+    verdicts = list_eligibility_results(read, cycle)
+    nominations = list_nominations(read, cycle)
+    for about, for_year in asked:
+        key = item_key(about, for_year, year)
+        verdict_by_unit = {item.unit: item for item in verdicts if item.title == about}
+        by: dict[str, list[str]] = {}
+        for item in nominations:
+            if item["about"] == about and item["for_year"] == (for_year or year):
+                by.setdefault(item["nominee"], []).append(item["by"])
+        yield AgendaItem(
+            about,
+            for_year,
+            tuple(
+                Nominee(unit, tuple(nominators), verdict_by_unit.get(unit))
+                for unit, nominators in by.items()
+            ),
+            tuple(item for item in verdict_by_unit.values() if not item.eligible),
+            tuple(
+                item
+                for item in ballots
+                if item.ballot.about == about and item.ballot.for_year in {None, for_year}
+            ),
+            key,
+        )
+
+
+def titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
     subject = parse_subject(cycle)
     organised = find_cluster_organisation(read, subject.cluster, subject.year, subject.authority)
     if organised is None:
@@ -260,20 +296,21 @@ def group_by_step(
 ) -> Mapping[str, list[Task]]:
     """Group the conference's tasks by step or agenda item, in agenda order."""
     ahead = next_year(cycle, view.year + 1)
-    about = {item.ballot.ballot: matter.about for matter in view.matters for item in matter.ballots}
+    about = {item.ballot.ballot: matter.key for matter in view.matters for item in matter.ballots}
     grouped: dict[str, list[Task]] = {}
-    settled = {matter.about for matter in view.matters if matter.is_settled}
+    settled = {matter.key for matter in view.matters if matter.is_settled}
     is_convened = view.conference is not None and view.conference.state != "closed"
     order = list(_STEPS)
     for task in sorted(
         tasks, key=lambda item: order.index(item.event_name) if item.event_name in order else 0
     ):
         data = task.offer.data
-        over = task.event_name in _BEFORE_VOTING and event_field(data, "about", "") in settled
+        key = item_key(event_field(data, "about", ""), event_field(data, "for_year"), view.year)
+        over = task.event_name in _BEFORE_VOTING and key in settled
         if over or (is_convened and task.event_name == b.ConferenceConvened.word()):
             continue
         step = _STEPS.get(task.event_name) or about.get(event_field(data, "ballot", ""))
-        step = step or event_field(data, "about")
+        step = step or key or None
         wanted = ahead if step == _NEXT_YEAR else cycle
         if step is not None and task.offer.subject == wanted:
             grouped.setdefault(step, []).append(task)

@@ -20,6 +20,7 @@ from services.portal.core.documents.signatures import chair_signature_blocks
 from services.portal.core.documents.subjects import without_duplicates
 from services.portal.features.conference.slips import read_slips
 from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.conference.standing import read_meeting_kinds
 from services.reporting.projections.voting.ballot_queries import ballot_summaries
 
 if TYPE_CHECKING:
@@ -39,7 +40,11 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
     conference = find_conference(data)
     if conference is None or conference.starts is None:
         return None
-    data = data.as_of_date(conference.starts)
+    data = data.as_of_date(conference.starts).as_issued_at(conference.position or 0)
+    occasion = {
+        "year-end": "Hội nghị công tác thi đua",
+        "by-election": data.apply_cluster_terms("Hội nghị bầu bổ sung lãnh đạo Cụm"),
+    }[read_meeting_kinds(data.read, data.cycle)[conference.conference]]
     ask, chair = data.details.line, data.officers.chair
     return assemble_document(
         data,
@@ -48,11 +53,10 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
             :3
         ],
         Paragraph(f"{data.cluster_name} trân trọng kính mời: {ask('kinh-moi', 'Kính mời')}."),
-        Paragraph(
-            f"Tới dự: Hội nghị công tác thi đua năm {data.year_label} của {data.cluster_name}."
-        ),
+        Paragraph(f"Tới dự: {occasion} năm {data.year_label} của {data.cluster_name}."),
         *([Paragraph(f"Chủ trì: {data.unit_full_name(chair)}.")] if chair else []),
         Paragraph(f"Thời gian: {conference_start(data, conference.starts)}."),
+        *_adjournment(data, conference),
         Paragraph(f"Địa điểm: {conference_place(data, conference)}."),
         *list_with_introduction(Paragraph("Nội dung:"), conference.agenda),
         Paragraph(
@@ -62,6 +66,15 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
         Paragraph(f"Liên hệ: {ask('lien-he', 'Người liên hệ, số điện thoại')}./."),
         *chair_signature_blocks(data, "Như trên"),
     )
+
+
+def _adjournment(data: DocumentData, conference: Conference) -> list[Paragraph]:
+    if conference.adjourned_reason is None:
+        return []
+    if conference.state == "adjourned" and conference.resumes is None:
+        return [Paragraph("Hội nghị đã tạm hoãn; thời gian họp lại sẽ được thông báo sau.")]
+    resumes = conference_start(data, conference.resumes or conference.resumed)
+    return [Paragraph(f"Hội nghị đã tạm hoãn; thời gian họp lại: {resumes}.")]
 
 
 def _conference_start(data: DocumentData, name: str | None) -> str | None:

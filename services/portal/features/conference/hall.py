@@ -37,9 +37,9 @@ class Hall:
         ledger = request.ledger
         today = local_day(request.now)
         members = ledger.active_members(cycle, today)
-        self.view = conference_view(request.read, cycle, members)
-        self.short_names = shorten_names({unit: request.formatter.name(unit) for unit in members})
         self.state = ballots.YearEndState(ledger.ballots, cycle, request.now)
+        self.view = conference_view(request.read, cycle, members, self.state)
+        self.short_names = shorten_names({unit: request.formatter.name(unit) for unit in members})
         self.announcement = read_announcement(request.read, cycle, self.view)
         self.keepers = {
             secret.draft.ballot: keepers_of_ballot(request, cycle, secret.draft)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
+from services.portal.features.conference.conference import item_key
 from services.portal.features.conference.steps.agenda import CLOSING, PLEDGE
 from services.portal.features.conference.steps.next_year import offices_awaited_by_pledge
 from services.reporting.projections.awards.award_queries import read_awards
@@ -68,7 +69,8 @@ def read_announcement(read: ReadSnapshot, cycle: str, view: ConferenceView) -> A
     if has_annulled_result_since(read, cycle, result.position):
         return None
     items = questions_registered_for_since(read, cycle, result.position)
-    for table in (drafts, signatures):
+    items |= {item_key(about, view.year, view.year) for about in items}
+    for table in (drafts, signatures) if view.reviews_year else ():
         acts = read.values(table, "position", cycle=next_year(cycle, view.year + 1))
         if any(position and position > result.position for (position,) in acts):
             items |= {PLEDGE, CLOSING}
@@ -80,7 +82,7 @@ def _results(read: ReadSnapshot, cycle: str, view: ConferenceView) -> Iterator[R
     for matter in view.matters:
         for full in matter.ballots:
             if position := settled.get(full.ballot.ballot) or full.ballot.decided_at:
-                yield Result(position, matter.about, full)
+                yield Result(position, matter.key, full)
     for award in read_awards(read, cycle).rows:
         if award.proposal_position and award.unit in view.consent.get(award.award, ()):
             yield Result(award.proposal_position, award.award)
@@ -98,7 +100,7 @@ def choose_headline(
     item = agenda.current or agenda.expected
     if item is None:
         return Headline()
-    is_prepared = any(secret.draft.about == item.key for secret in secrets)
+    is_prepared = any(screen.key_of(secret.draft) == item.key for secret in secrets)
     if announcement and item.key not in announcement.items_since:
         # No entry says that an item was postponed, but the units' acts show where the conference is.
         if PLEDGE in announcement.items_since and not (agenda.is_chosen or is_prepared):
@@ -110,7 +112,7 @@ def choose_headline(
                 return Headline(ballot=result.ballot)
             return Headline(agreed=result.about)
     for secret in reversed(secrets):
-        if secret.draft.about == item.key:
+        if screen.key_of(secret.draft) == item.key:
             return Headline(title=item.title, awaited=_awaited_by(screen, secret), secret=secret)
     if item.key == PLEDGE:
         return Headline(title=item.title, awaited=offices_awaited_by_pledge(screen))

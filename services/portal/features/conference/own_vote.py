@@ -28,8 +28,9 @@ class OwnVote(NamedTuple):
 
 
 def own_votes(screen: Screen) -> list[OwnVote]:
-    """Return the visitor's votes in the open roll calls and in the latest ballot. A secret vote is never among them."""
-    held = [*screen.state.ballots]
+    """Return the visitor's votes in the open roll calls and in this meeting's latest ballot. A secret vote is never among them."""
+    ballots_here = screen.state.ballots_at(screen.conference)
+    held = [one for one in screen.state.ballots if one.state == "open" or one in ballots_here]
     votes = []
     for ballot in held:
         is_shown = ballot.state == "open" or (ballot is held[-1] and ballot.state == "closed")

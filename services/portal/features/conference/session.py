@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.recorded import E, RecordedItem
     from thidua.contracts import EventData
+    from thidua.contracts.rulebook import Question
 
 _USUAL_START: Final = time(8)
 _SHORTEST_MEETING: Final = timedelta(hours=1)
@@ -41,6 +42,10 @@ class Session:
         state = self.state(year)
         self._known = known = state.conference
         self.name = known.name if known else state.unused_name("hoi-nghi")
+        recorded = ballots.YearEndState(year.request.ledger.ballots, year.cycle, year.request.now)
+        meeting = recorded.conference or ballots.Conference(self.name)
+        self.is_by_election = not state.reviews_year(meeting) and not recorded.reviews_year(meeting)
+        """Whether the tab holds a meeting that fills this year's vacant seats, because nothing else can be decided yet."""
         self._convened = old = self.find(year, b.ConferenceConvened)
         self.opened = self.find(year, b.ConferenceOpened)
         starts, lock = old and old.data.starts.astimezone(LOCAL), year.lock_reason(OFFICER, old)
@@ -221,6 +226,13 @@ class Session:
         day = self.day.value
         at = start_of_local_day(day) if day and day <= self._today else year.request.now
         return ballots.YearEndState(year.ledger.ballots, year.cycle, at)
+
+    def agenda_item(self, year: YearEditor, question: Question) -> ballots.AgendaItem:
+        """Return the voting on a title, or on an office of the year for which this meeting elects."""
+        return self.state(year).agenda_item(question, is_by_election=self.is_by_election)
+
+    def election_year(self, year: YearEditor) -> int:
+        return year.frame.year if self.is_by_election else year.frame.year + 1
 
     def find(self, year: YearEditor, kind: type[E]) -> RecordedItem[E] | None:
         return year.recorded.find(kind, conference=self.name)

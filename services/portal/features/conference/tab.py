@@ -13,8 +13,9 @@ from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_parts import Votes
 from services.portal.features.scoring.tab import CLOSED_ON
 from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.voting.ballot_queries import ballot_names, list_ballots
+from services.reporting.projections.voting.ballot_queries import Ballot, ballot_names, list_ballots
 from thidua.contracts import ballots as b
+from thidua.deciding._meetings import is_by_election
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -124,13 +125,19 @@ def _links(year: YearEditor, session: Session) -> list[Link]:
     return links
 
 
+def _title(year: YearEditor, session: Session) -> str:
+    if session.is_by_election:
+        return year.t("Hội nghị bầu bổ sung", "The meeting for a by-election")
+    return year.t("Hội nghị tổng kết", "The year-end conference")
+
+
 def _undated_table(year: YearEditor, session: Session) -> Table:
     note = year.t(
         "Ghi ngày họp để điền điểm danh và số phiếu.",
         "Enter the date to fill in the attendance and the votes.",
     )
     return fields(
-        year.t("Hội nghị tổng kết", "The year-end conference"),
+        _title(year, session),
         *(session.day, session.time, session.place),
         note="" if session.day.lock_reason else note,
         links=_links(year, session),
@@ -141,7 +148,9 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
     notes: list[str] = []
     for one in list_conferences(year.request.read, year.cycle):
         if one.conference != session.name:
-            notes += _votes_of_other_conference(year, one)
+            notes += _votes_of_other_conference(year, session, one)
+        elif one.state == "adjourned":
+            notes.append(_adjournment(year, one))
         elif one.resumed:
             day = year.formatter.format_date(one.resumed)
             notes.append(
@@ -150,8 +159,8 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
                     f"The conference was adjourned and resumed on {day}; the presiding unit and the attendance are those of that sitting.",
                 )
             )
-    notes += _votes_without_meeting(year)
-    if not approved:
+    notes += _votes_without_meeting(year, session)
+    if not approved and not session.is_by_election:
         notes.append(
             year.t(
                 "Chưa chốt điểm nên chưa bình xét được danh hiệu.",
@@ -159,7 +168,7 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
             )
         )
     return fields(
-        year.t("Hội nghị tổng kết", "The year-end conference"),
+        _title(year, session),
         *(session.day, session.time, session.place, session.presiding),
         *([session.reason] if session.reason.key else []),
         *([approved] if approved else []),
@@ -169,11 +178,27 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
     )
 
 
-def _votes_of_other_conference(year: YearEditor, other: Conference) -> Iterator[str]:
+def _adjournment(year: YearEditor, conference: Conference) -> str:
+    if conference.resumes is None:
+        return year.t(
+            "Hội nghị đang tạm hoãn, chưa định ngày họp lại.",
+            "The conference is adjourned without a new date.",
+        )
+    moment = year.formatter.timestamp(conference.resumes)
+    return year.t(
+        f"Hội nghị đang tạm hoãn, họp lại {moment}.", f"The conference is adjourned until {moment}."
+    )
+
+
+def _votes_of_other_conference(
+    year: YearEditor, session: Session, other: Conference
+) -> Iterator[str]:
     """Name the votes of another conference, because the tab shows the year's votes under one date and attendance."""
     ballots_held = list_ballots(year.request.read, year.cycle)
     questions = dict.fromkeys(
-        one.about for one in ballots_held if one.conference == other.conference
+        one.about
+        for one in ballots_held
+        if one.conference == other.conference and _is_on_tab(year, session, one)
     )
     if not questions:
         return
@@ -185,11 +210,16 @@ def _votes_of_other_conference(year: YearEditor, other: Conference) -> Iterator[
     )
 
 
-def _votes_without_meeting(year: YearEditor) -> Iterator[str]:
+def _is_on_tab(year: YearEditor, session: Session, ballot: Ballot) -> bool:
+    return is_by_election(ballot.about, ballot.for_year, year.frame.year) == session.is_by_election
+
+
+def _votes_without_meeting(year: YearEditor, session: Session) -> Iterator[str]:
     """Name the written votes, which the tab also shows under the conference's date."""
     read = year.request.read
     names = ballot_names(read, year.cycle, english=year.formatter.english)
-    written = [names[one.ballot] for one in list_ballots(read, year.cycle) if not one.conference]
+    shown = (one for one in list_ballots(read, year.cycle) if _is_on_tab(year, session, one))
+    written = [names[one.ballot] for one in shown if not one.conference]
     if written:
         yield f"{year.t('Biểu quyết không qua hội nghị', 'Voted on without a meeting')}: {'; '.join(written)}."
 

@@ -24,14 +24,14 @@ if TYPE_CHECKING:
     from thidua.contracts.rulebook import Question
 
 
-def question_title(year: YearEditor, about: str) -> str:
+def question_title(year: YearEditor, about: str, for_year: int | None = None) -> str:
     titles = {
         title.code: title.name_en if year.formatter.english else title.name_vi
         for title in year.titles
     }
     if about not in get_args(b.Office):
         return titles.get(about, about)
-    number = year.frame.year + 1
+    number = for_year or year.frame.year + 1
     following = year.registry.terms(year.frame.cluster, number).span(number)
     return f"{year.t('Bầu', 'Election of the')} {year.formatter.inline_label('office', about)} {following}"
 
@@ -91,7 +91,7 @@ class Count:
         self._needs_statement = self._is_own and not year.is_typing_error
         self.is_retyped = year.is_typing_error or self._is_own
         """Whether a recorded count is corrected in place."""
-        self.title = question_title(year, question.about)
+        self.title = question_title(year, question.about, session.election_year(year))
         if round_number > 1:
             self.title += f", {t('vòng', 'round')} {round_number}"
         elif number:
@@ -336,7 +336,7 @@ class Tie:
         old: RecordedItem[b.TieDecided] | None,
     ) -> None:
         self._session, self.ballot, self.old = session, ballot, old
-        self.title = f"{question_title(year, ballot.about)}: {year.t('phân định', 'the tie')}"
+        self.title = f"{question_title(year, ballot.about, ballot.for_year)}: {year.t('phân định', 'the tie')}"
         self.is_by_lots = ballot.tied is not None and ballot.tied.left_to == "lots"
         tied = ballot.tied.among if ballot.tied else ()
         self.chosen = {

@@ -124,14 +124,14 @@ class Votes:
         }
         rounds = [step for step, _ in held.steps if isinstance(step, Count)]
         while self._is_open(year, question):
-            state, name = session.state(year), f"{question.about} {number}"
-            item = state.agenda_item(question)
+            name = f"{question.about} {number}"
+            item = session.agenda_item(year, question)
             if item.open_tie is not None:
                 key = f"phieu/{question.about}/{number}/chon/"
                 decision = next((x for cell, x in annulled.items() if cell.startswith(key)), None)
                 tie = Tie(year, session, item.open_tie, number, decision)
                 yield Part(f"{name} tie", tie.facts, partial(tie_tables, year, tie))
-                item = session.state(year).agenda_item(question)
+                item = session.agenda_item(year, question)
             vote = item.next_vote
             # A title's places that stay free are voted on again only from the conference screen.
             if vote is None or (number and vote.previous is None and item.for_year is None):
@@ -209,7 +209,10 @@ def _awaiting_approval(facts: _Facts) -> Iterator[Fault]:
 
 
 def _ballots(year: YearEditor, session: Session, question: Question) -> list[Ballot]:
-    held = session.state(year).agenda_item(question).ballots
+    held = session.agenda_item(year, question).ballots
+    if session.is_by_election:
+        # The year's earlier elections to the same seat are other meetings' business.
+        held = tuple(ballot for ballot in held if ballot.conference == session.name)
     return [ballot for ballot in held if ballot.state != "voided"]
 
 
@@ -222,4 +225,4 @@ def _was_filled_before_closing(year: YearEditor, session: Session, question: Que
     if last.outcome is None or (last.settled is None and len(last.outcome.passed) < last.places):
         return False
     seats = year.ledger.seats(next_year(year.cycle, last.for_year or year.frame.year), year.today)
-    return any(seat.office == question.about and not seat.is_held for seat in seats)
+    return any(seat.office == question.about and seat.term and seat.is_vacated for seat in seats)

@@ -33,7 +33,7 @@ def _obstacle(year: YearEditor, refused: Refused | None) -> str:
 
 
 def _ballot(year: YearEditor, session: Session, count: Count, name: str) -> Ballot | None:
-    held = session.state(year).agenda_item(count.question).ballots
+    held = session.agenda_item(year, count.question).ballots
     return next((one for one in held if one.name == name and one.state != "voided"), None)
 
 
@@ -102,7 +102,7 @@ def count_tables(
     is_public = count.is_live or (count.old is not None and count.old.data.ballot == name)
     link = year.t("Xem cuộc bỏ phiếu", "See the ballot"), year.public_url(f"bo-phieu/{name}")
     note = describe_threshold(count.question, year.formatter)
-    vote = ballot or session.state(year).agenda_item(count.question).next_vote
+    vote = ballot or session.agenda_item(year, count.question).next_vote
     if vote and vote.tie:
         note = year.t(
             "Vòng này không áp dụng tỷ lệ, chọn theo số phiếu",

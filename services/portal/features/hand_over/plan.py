@@ -132,8 +132,8 @@ class HandOverPlan:
         if not any(cell.text for cell in cells) or not self.year.require(*cells):
             return
         decision = {"decision": self.decision.value, "decided_on": self.decided_on.value}
-        for office, holder in self.hand_over.unrecognised:
-            values = {"office": office, "unit": holder.unit, **decision}
+        for seat in self.hand_over.unrecognised:
+            values = {"office": seat.office, "unit": seat.holder, **decision}
             if data := self.year.validate(cells, b.OfficerRecognised, values):
                 self._add(self.decided_on, self.year.cycle, data)
 

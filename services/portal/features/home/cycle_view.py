@@ -49,6 +49,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Role
+from thidua.contracts.recording import RecordingEnded
 from thidua.deciding._officers import ActingOfficers
 from thidua.deciding.duties import YEARS, subjects_of
 from thidua.deciding.registry import cycle_date_range
@@ -215,7 +216,7 @@ class CycleView:
     def is_officer(self) -> bool:
         """Whether the user is an officer of the cluster in this year."""
         seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
-        holders = {seat.officer.unit for seat in seats if seat.is_held}
+        holders = {seat.holder for seat in seats}
         return not self.is_authority and (
             any(task.event_name in _OFFICER_EVENTS for task in self.tasks)
             or (not self.is_running and self.request.code in holders)
@@ -226,8 +227,20 @@ class CycleView:
         """Whether the user acts in an office for which this year has not named it, as last year's chair does until the election."""
         seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
         code = self.request.code
-        offices = {seat.office for seat in seats if seat.is_held and seat.officer.unit == code}
+        offices = {seat.office for seat in seats if seat.holder == code}
         return not offices or (self.officers.chair == code and "chair" not in offices)
+
+    @property
+    def former_officers_that_record(self) -> list[tuple[str, Task]]:
+        """Each unit whose term was ended and that may still record for others, with the authority's task that ends this."""
+        seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
+        former = {term.unit for seat in seats for term in seat.terms if term.ended_as == "ended"}
+        former -= {seat.holder for seat in seats}
+        return [
+            (task.offer.data.recorder, task)
+            for task in (self.tasks if former and self.is_authority else ())
+            if isinstance(task.offer.data, RecordingEnded) and task.offer.data.recorder in former
+        ]
 
     @property
     def is_organiser(self) -> bool:
@@ -506,11 +519,11 @@ class CycleView:
 
     @property
     def convened_conferences(self) -> list[Conference]:
-        """The conferences that have not begun."""
+        """The conferences that have not begun, or are adjourned."""
         return [
             one
             for one in list_conferences(self.request.read, self.cycle)
-            if one.state == "convened"
+            if one.state in {"convened", "adjourned"}
         ]
 
     @property

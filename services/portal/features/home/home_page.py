@@ -13,7 +13,7 @@ from services.portal.features.year.pending_sentences import late_reports, outsta
 from services.reporting.name_order import name_key
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.scoring.ranking import find_ranking
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from services.portal.core.routing import Site
     from services.reporting.progress import Board
     from services.reporting.projections.awards.award_queries import Award
-    from services.reporting.projections.officers.officers import Officers
+    from services.reporting.projections.officers.seats import Officers
     from services.reporting.projections.pledge.pledge_queries import Pledge
     from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.projections.year.cycles import Cycle

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.desk.elections import awaits_election
 from services.portal.core.desk.tasks import sort_by_urgency
+from services.reporting.projections.conference.standing import is_meeting_awaited
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 
@@ -52,7 +53,9 @@ def _election(view: CycleView) -> str:
     """Return the end of the conference's title if the next year is open and waits for its chair."""
     year = view.cycle_row.year + 1
     following = next_year(view.cycle, year)
-    if not awaits_election(view.request, following):
+    if not awaits_election(view.request, following) or is_meeting_awaited(
+        view.request.read, view.cycle, "by-election"
+    ):
         return ""
     words = view.request.formatter.for_cycle(following)
     electing = words.t("và bầu Cụm trưởng năm", "and elect the chair for")

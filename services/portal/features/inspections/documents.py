@@ -41,7 +41,7 @@ def inspection_codes(data: DocumentData) -> list[str]:
 def build_inspection_plan(data: DocumentData) -> OfficialDocument:
     """Build an inspection plan: team, inspected units, date and scope."""
     inspection = _find_inspection(data)
-    data = data.as_of_date(inspection.starts)
+    data = data.as_of_date(inspection.starts).as_issued_at(inspection.planned_at)
     return assemble_document(
         data,
         "Kế hoạch kiểm tra phong trào",

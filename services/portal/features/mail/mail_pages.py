@@ -89,6 +89,7 @@ def _find_tasks_by_name(view: CycleView, name: str) -> list[Task]:
         return [results]
     cells = [cell for cell in (*row.cells, *row.periods) if cell.step == event] if row else []
     if not cells:
-        return [task for task in view.tasks if task.event_name == event]
+        tasks = [task for task in view.tasks if task.event_name == event]
+        return [task for task in tasks if task.offer.is_required] or tasks
     due = (cell for cell in cells if cell.due and cell.is_awaited)
     return [task for cell in due if (task := view.task_for_own_step(cell))]

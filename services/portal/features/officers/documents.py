@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import date
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import BulletList, Paragraph
@@ -12,13 +13,15 @@ from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signatures import authority_signature_blocks
 from services.portal.core.documents.subjects import YEAR
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.officers.officers import list_officer_steps
+from services.reporting.projections.officers.seats import read_seats
 from thidua.text import display_date
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.officers.officers import OfficerStep
+    from thidua.deciding._seats import Term
 
 
 def year_if_officers_elected(data: DocumentData) -> list[str]:
@@ -27,15 +30,20 @@ def year_if_officers_elected(data: DocumentData) -> list[str]:
 
     The result is the whole year if there is a chair or deputy to recognise, and is empty otherwise.
     """
-    return [YEAR] if _officers_to_recognise(data) else []
+    return [YEAR] if _terms_to_recognise(data) else []
 
 
 def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
     """Build the draft decision that recognises the year's chair and deputies."""
-    officers = _officers_to_recognise(data)
+    terms = _terms_to_recognise(data)
+    steps = {step.hash: step for step in list_officer_steps(data.read, data.cycle)}
+    officers = sorted(
+        (steps[(term.recognition or term.naming).by] for term in terms),
+        key=lambda step: step.office,
+    )
     data = data.as_of_date(max(officer.on or "" for officer in officers))
     decided_on = None
-    if all(officer.status == "recognised" for officer in officers):
+    if all(term.recognition for term in terms):
         decided_on = data.document_date.isoformat()
         data = _with_recorded_decision(data, officers)
     data = as_of_typed_date(data)
@@ -77,22 +85,24 @@ def _with_recorded_decision(data: DocumentData, officers: list[OfficerStep]) -> 
     return replace(data, details=data.details.assuming(recorded))
 
 
-def _officers_to_recognise(data: DocumentData) -> list[OfficerStep]:
-    """Return the officers, and those who left office after their recognition, unless a later appointment calls for a new decision."""
-    officers = read_officers(data.read, data.cycle)
-    holders = [*officers.holders("chair"), *officers.holders("deputy")]
-    steps = [step for step in officers.history if step.status != "ended"]
-    appointments = [step for step in steps if step.status not in {"recognised", "refused"}]
-    last_appointment = max((step.position for step in appointments), default=0)
-    # Whoever was recognised before the day of the last appointment has a decision already.
-    last_day = max((step.on or "" for step in appointments), default="")
-    holders = [
-        step for step in holders if step.status != "recognised" or (step.on or "") >= last_day
-    ]
-    newest = {(step.office, step.unit): step for step in steps}
-    named = (
-        step
-        for step in newest.values()
-        if step in holders or (step.status == "recognised" and step.position > last_appointment)
+def _terms_to_recognise(data: DocumentData) -> list[Term]:
+    """Return the terms of the officers, and of those who left office after their recognition, unless a later naming calls for a new decision."""
+    seats = read_seats(data.read, data.cycle)
+    positions = {step.hash: step.position for step in list_officer_steps(data.read, data.cycle)}
+    terms = sorted(
+        (term for seat in seats for term in seat.terms), key=lambda term: positions[term.naming.by]
     )
-    return sorted(named, key=lambda step: step.office)
+    if not terms:
+        return []
+    held = [seat.term for seat in seats if seat.holder]
+    last_naming = positions[terms[-1].naming.by]
+    last_day = max(term.named_on or date.min for term in terms)
+
+    def is_named(term: Term) -> bool:
+        if term.recognition is None:
+            return term in held
+        # Whoever was recognised before the day of the last naming has a decision already.
+        is_recent = term in held and (term.recognition.day or date.min) >= last_day
+        return is_recent or positions[term.recognition.by] > last_naming
+
+    return list(filter(is_named, terms))

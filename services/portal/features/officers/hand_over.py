@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.elections import awaits_election
 from services.portal.features.officers.secretaries import has_secretary, secretary_keys
-from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.conference.standing import list_year_end_conferences
 from services.reporting.projections.keys.invitations import find_invitations
+from services.reporting.projections.officers.seat_sentences import describe_cause
 from services.units import queries as units
+from thidua._language import Bilingual
 from thidua.clock import local_day
-from thidua.deciding._officers import Seat
+from thidua.deciding._seats import Seat
 from thidua.deciding.registry import (
     cycle_date_range,
     regulation_in_force,
@@ -23,7 +25,6 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.request_context import DeskRequest
     from services.reporting.projections.keys.invitations import Invitation
-    from thidua.deciding.registry import Officer
 
 PATH: Final = "ban-giao"
 _ANNOUNCED_FOR: Final = timedelta(days=90)
@@ -48,36 +49,29 @@ class HandOver:
 
     @cached_property
     def _seats(self) -> list[Seat]:
-        seats = self._request.ledger.seats(self.cycle, local_day(self._request.now))
-        return [seat for seat in seats if not seat.is_refused]
+        return self._request.ledger.seats(self.cycle, local_day(self._request.now))
 
     @property
-    def officers(self) -> list[tuple[str, Officer]]:
-        """The offices that are filled, each with its holder."""
-        return [(seat.office, seat.officer) for seat in self._seats]
-
-    @property
-    def vacated(self) -> list[Officer]:
-        """The officers whose units have since merged, ended or left the cluster, or whose terms were ended."""
-        return [seat.officer for seat in self._seats if seat.is_vacated]
+    def officers(self) -> list[Seat]:
+        """The seats for which the year has named a unit that the authority did not refuse."""
+        return [seat for seat in self._seats if seat.term and seat.term.ended_as != "refused"]
 
     @property
     def named_chair(self) -> str | None:
-        return next((holder.unit for office, holder in self.officers if office == "chair"), None)
+        chair = self._seats[0]
+        return chair.term.unit if chair.term and chair in self.officers else None
 
     @cached_property
     def chair(self) -> str | None:
         """The unit that leads the year: its chair or, if that has vacated its seat, whoever acts in its place."""
-        if self.frame.chair not in self.vacated:
-            return self.named_chair
-        return self._request.ledger.officers(self.cycle, local_day(self._request.now)).chair
+        chair = self._seats[0]
+        return chair.acting if self.named_chair and chair.is_vacated else chair.holder
 
     @property
     def caller_of_new_election(self) -> str | None:
         """The unit that acts after the elected chair was refused. While there is one, the authority cannot name a chair."""
-        if self.frame.chair is None or self.named_chair is not None:
-            return None
-        return self._request.ledger.officers(self.cycle, local_day(self._request.now)).chair
+        chair = self._seats[0]
+        return chair.acting if chair.term and self.named_chair is None else None
 
     @cached_property
     def holder_of_election(self) -> str | None:
@@ -91,21 +85,17 @@ class HandOver:
     @property
     def has_met(self) -> bool:
         """Whether last year has held its conference, and no other is under way."""
-        conferences = list_conferences(self._request.read, self.before.subject)
+        conferences = list_year_end_conferences(self._request.read, self.before.subject)
         return {one.state for one in conferences} == {"closed"}
 
     @property
-    def unrecognised(self) -> list[tuple[str, Officer]]:
-        return [
-            (office, holder)
-            for office, holder in self.officers
-            if holder.status == "elected" and holder not in self.vacated
-        ]
+    def unrecognised(self) -> list[Seat]:
+        return [seat for seat in self._seats if seat.awaits("recognition")]
 
-    def is_elected(self, unit: str) -> bool:
-        return any(
-            step.unit == unit and step.status == "elected" for _, step in self.frame.appointments
-        )
+    @staticmethod
+    def cause(seat: Seat) -> Bilingual | None:
+        """Return why a seat is vacant, if it is."""
+        return describe_cause(seat)
 
     @property
     def is_set_up(self) -> bool:
@@ -123,7 +113,7 @@ class HandOver:
             regulation is not None
             and regulation.acting == "outgoing"
             and self.has_new_chair
-            and "chair" in dict(self.unrecognised)
+            and self._seats[0].awaits("recognition")
         )
 
     @property
@@ -175,7 +165,7 @@ class HandOver:
             and today > first + _ANNOUNCED_FOR
         ):
             return False
-        conferences = list_conferences(self._request.read, self.before.subject)
+        conferences = list_year_end_conferences(self._request.read, self.before.subject)
         # The authority would be asked to name the chair whom the conference is about to elect.
         if self.frame.chair is None and any(one.state == "opened" for one in conferences):
             return False
@@ -183,8 +173,8 @@ class HandOver:
             return True
         if (
             self.has_new_chair
-            or self.vacated
-            or any(self.is_elected(holder.unit) for _, holder in self.officers)
+            or any(seat.is_vacated for seat in self.officers)
+            or any(seat.term and seat.term.how == "election" for seat in self.officers)
         ):
             return True
         leadership = self.registry.organised(self.frame.cluster, self.frame.year).leadership

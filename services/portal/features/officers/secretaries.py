@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.year.cycles import cycles
+from thidua.clock import local_day
 from thidua.deciding._key_offices import units_of_office
 
 if TYPE_CHECKING:
@@ -63,14 +64,10 @@ def former_secretaries(request: DeskRequest, authority: str) -> list[FormerSecre
         return []
     successor = last_year = ""
     for (cycle,) in sorted(request.read.values(cycles, "cycle", authority=authority)):
-        frame = request.ledger.frame(cycle)
-        if (
-            frame.chair
-            and frame.chair.status != "refused"
-            and frame.chair.unit in units - {successor}
-        ):
-            successor = frame.chair.unit
-            last_year = frame.before
+        chair = request.ledger.seats(cycle, local_day(request.now))[0].holder
+        if chair and chair in units - {successor}:
+            successor = chair
+            last_year = request.ledger.frame(cycle).before
     if not successor or not request.ledger.frame(last_year).closed:
         return []
     # Whoever joined after the chair's unit did not hand over to it.

@@ -20,7 +20,7 @@ from services.portal.features.registry.registry_pages import registry_pages
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.title_holders import current_title_holders
 from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.officers.officers import officers_by_year
+from services.reporting.projections.officers.seats import officers_by_year
 from services.reporting.projections.registry.imported_awards import list_imported_awards
 from services.reporting.projections.registry.members import (
     list_cluster_members,

@@ -74,6 +74,7 @@ from services.portal.features.task_forms.draft_migration import (
 from services.portal.features.task_forms.review_page import render_review
 from services.portal.features.task_forms.task_context import (
     back_links,
+    by_election_context,
     cluster_terminology_context,
     correction_help_context,
 )
@@ -299,6 +300,7 @@ class _FormPages(DeskPages):
             wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             problem=problem,
             **correction_help_context(desk_request, task),
+            **by_election_context(desk_request, task),
             clock=(SANDBOX_TIME, clock),
             before=(PREVIOUS_INPUT_FIELD, typed[PREVIOUS_INPUT_FIELD][0])
             if PREVIOUS_INPUT_FIELD in typed

@@ -21,8 +21,10 @@ from services.portal.features.year.unfinished_work import unfinished_work
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import upcast
 from thidua.contracts._subject import parse_subject
+from thidua.contracts.ballots import BallotOpened, ConferenceConvened
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.units import ScoringClosed
+from thidua.deciding._meetings import is_by_election
 from thidua.words.mending import mending
 
 
@@ -78,6 +80,19 @@ def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | bool | 
         "records_for_others": parse_subject(subject).is_cycle
         and bool(desk_request.ledger.frame(subject).recording.units_granted_to(desk_request.code)),
     }
+
+
+def by_election_context(desk_request: DeskRequest, task: Task) -> dict[str, Task | None]:
+    """Return the task that convenes a meeting, if *task* holds a by-election without one."""
+    data = task.offer.data
+    cycle = task.offer.subject
+    if task.original or not isinstance(data, BallotOpened) or data.conference:
+        return {"convening": None}
+    if not is_by_election(data.about, data.for_year, parse_subject(cycle).year):
+        return {"convening": None}
+    tasks = desk_request.tasks(desk_request.now, cycle)
+    convening = (one for one in tasks if isinstance(one.offer.data, ConferenceConvened))
+    return {"convening": next(convening, None)}
 
 
 def cluster_terminology_context(task: Task) -> dict[str, str]:

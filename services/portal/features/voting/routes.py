@@ -14,6 +14,7 @@ from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.features.officers.page_data import leadership_context
 from services.portal.features.voting.counting_minutes import (
     CountingMinutes,
     build_counting_minutes,
@@ -23,10 +24,6 @@ from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.outdated_marks import OutdatedResult
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.conference.conferences import list_conferences
-from services.reporting.projections.officers.leadership import (
-    acting_officers,
-    offices_to_elect_again,
-)
 from services.reporting.projections.secret_ballots.secret_queries import upcoming_elections
 from services.reporting.projections.secret_ballots.tracker_search import (
     MIN_PREFIX_LENGTH,
@@ -97,8 +94,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "ballots": ballots,
                 "slips": {one.ballot: count_slips(read, cycle, one) for one in ballots},
                 "conferences": list_conferences(read, cycle),
-                "led": acting_officers(read, cycle),
-                "to_elect_again": offices_to_elect_again(read, cycle),
+                **leadership_context(read, cycle),
                 "nominations": list_nominations(read, cycle),
                 "ahead": upcoming_elections(read, cycle),
             }

@@ -15,6 +15,7 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.dossiers.routes import missing_documents_by_unit
+from services.portal.features.officers.page_data import leadership_context
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.reporting.progress import Board
 from services.reporting.projections.awards.award_queries import read_awards
@@ -25,11 +26,7 @@ from services.reporting.projections.evidence.file_signatures import read_signatu
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.projections.officers.leadership import (
-    acting_officers,
-    offices_to_elect_again,
-)
-from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch
 from services.reporting.projections.registry.members import read_leaving_days
 from services.reporting.projections.registry.unit_queries import find_unit
@@ -104,8 +101,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "ballots": list_ballots(read, cycle),
                 "awards": read_awards(read, cycle).with_approved,
                 "officers": read_officers(read, cycle),
-                "led": acting_officers(read, cycle),
-                "to_elect_again": offices_to_elect_again(read, cycle),
+                **leadership_context(read, cycle),
                 "launch": find_campaign_launch(read, cycle),
                 "latest": timeline_entries(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
             }

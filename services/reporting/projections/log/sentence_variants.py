@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline_sentences import Variant
+from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.registry.body_names import SHORT_BLANK
 from services.reporting.projections.rulebook.issuers import awarding_bodies_by_title
 from services.reporting.projections.voting.ballot_queries import list_ballots
@@ -99,6 +100,24 @@ def _tallies_of_slips(read: ReadSnapshot, cycle: str, rows: list[Row]) -> _Found
         yield row, variant
 
 
+def _appointments(read: ReadSnapshot, cycle: str, rows: list[Row]) -> _Found:
+    """The event that enters a year's first officers also appoints their successors."""
+    appointed = {
+        (seat.office, term.unit, str(term.named_on))
+        for seat in read_seats(read, cycle)
+        for term in seat.terms
+        if term.how == "appointment"
+    }
+    variant = Variant(
+        "{who} cử {unit} làm {office} từ ngày {elected_on}",
+        "{who} appointed {unit} as {office} from {elected_on}",
+    )
+    for row in rows:
+        facts = row["facts"]
+        if (facts["office"], facts["unit"], facts["elected_on"]) in appointed:
+            yield row, variant
+
+
 def _voided_by_the_judge(_read: ReadSnapshot, _cycle: str, rows: list[Row]) -> _Found:
     for row in rows:
         reason = row["facts"]["reason"]
@@ -142,6 +161,7 @@ _KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, str, list[Row]], _Fo
     b.ProposalRecorded: _proposals_by_consent,
     b.OutcomeDecided: _outcomes_of_revotes,
     b.TallyPublished: _tallies_of_slips,
+    b.OfficerCarriedOver: _appointments,
     b.BallotVoided: _voided_by_the_judge,
     b.AwardDecidedV2: _decisions_of_other_bodies,
     b.AwardRefused: _decisions_of_other_bodies,

@@ -21,17 +21,17 @@ from services.reporting.projection import Projection
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.officers import (
     officer_steps,
-    read_officers,
     read_officers_as_cycle_state,
+    undone_namings,
 )
 from services.reporting.projections.registry.members import read_registry
 from services.reporting.projections.registry.units import memberships, units
 from services.reporting.projections.rulebook.cluster_rules import extensions
-from services.reporting.projections.rulebook.rules import cycle_regulation
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.deciding._officers import ActingOfficers, officers_on
-from thidua.deciding.registry import Frame
+from thidua.deciding._officers import ActingOfficers, officers_on, years_as_of
+from thidua.deciding.registry import Frame, Registry
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -110,34 +110,37 @@ def preload_officers(read: ReadSnapshot, cycles: Sequence[str]) -> None:
     """Load what decides the officers of several cycles, with one query per table."""
     frames = [Frame(cycle) for cycle in cycles]
     read.preload(officer_steps, "cycle", [*cycles, *(frame.before for frame in frames)])
-    read.preload(extensions, "cycle", cycles)
+    for table in (extensions, undone_namings, rulebooks):
+        read.preload(table, "cycle", cycles)
     members = read.preload(memberships, "cluster", {frame.cluster for frame in frames})
     read.preload(units, "unit", {row["unit"] for row in members})
 
 
 def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> ActingOfficers:
     """Return the acting chair and deputies of *cycle* on *day*, by default the date of the last log entry."""
-    frame = read_officers_as_cycle_state(read, cycle, day)
-    before = read_officers_as_cycle_state(read, frame.before, day)
+    day = day or snapshot_day(read)
+    version = read_judge_version(read)
+    registry, frame, before = _read_years(read, cycle)
+    frame, before = years_as_of(registry, frame, before, day, version)
+    return officers_on(registry, frame, before, day, version)
+
+
+def read_seat_facts(read: ReadSnapshot, cycle: str) -> tuple[Registry, Frame, Frame]:
+    """Return what the standing of a year's seats follows from: the registry, that year and the one before."""
+    registry, frame, before = _read_years(read, cycle)
+    rows = read.rows(undone_namings, cycle=cycle)
+    undone = tuple((row["office"], row["unit"], row["hash"]) for row in rows)
+    rulebook = find_rulebook(read, cycle)
+    frame = replace(frame, undone=undone, rulebook=rulebook.rules if rulebook else None)
+    return registry, frame, before
+
+
+def _read_years(read: ReadSnapshot, cycle: str) -> tuple[Registry, Frame, Frame]:
+    frame = read_officers_as_cycle_state(read, cycle)
     registry = read_registry(read, cycle)
     if regulation := cycle_regulation(read, cycle):
         registry = replace(registry, regulations={frame.year: regulation})
-    return officers_on(registry, frame, before, day or snapshot_day(read), read_judge_version(read))
-
-
-def offices_to_elect_again(read: ReadSnapshot, cycle: str) -> list[str]:
-    """Return the offices for which the members must hold a new election, because recognition was refused."""
-    is_refused = {
-        step.office: step.status == "refused"
-        for step in read_officers(read, cycle).history
-        # One deputy's recognition or resignation does not fill the other's seat.
-        if step.status not in {"recognised", "ended"}
-    }
-    offices = [office for office in is_refused if is_refused[office]]
-    if offices and acting_officers(read, cycle).chair is None:
-        # Nobody could lead the election, so the authority appoints an officer.
-        return []
-    return offices
+    return registry, frame, read_officers_as_cycle_state(read, frame.before)
 
 
 def presiding_units(read: ReadSnapshot, cycle: str) -> dict[str, tuple[str | None, str | None]]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
+from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
@@ -17,17 +18,13 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.registry.members import read_registry
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
-from thidua.deciding._officers import STATUS_AFTER, OfficerDecision, named_seats
+from thidua.deciding._officers import STATUS_AFTER, OfficerDecision
 from thidua.deciding.evolve import with_officer
 from thidua.deciding.registry import Frame, Officer
 
 if TYPE_CHECKING:
-    from datetime import date
-
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
@@ -50,7 +47,20 @@ officer_steps = define_table(
     event_hash_column(),
 )
 
-OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 4, officer_steps)
+undone_namings = define_table(
+    "undone_namings",
+    "Việc bầu, cử Cụm trưởng, Cụm phó đã bị hủy",
+    "Withdrawn appointments and annulled elections",
+    code_column("cycle", key=True),
+    position_column(key=True),
+    code_column("office"),
+    code_column("unit"),
+    event_hash_column(),
+)
+
+OFFICERS = Projection(
+    "officers", "Cụm trưởng, Cụm phó", "Officers", 5, officer_steps, undone_namings
+)
 
 
 @OFFICERS.on(b.OfficerCarriedOver)
@@ -119,9 +129,9 @@ def _on_term_ended(entry: ProjectedEntry, data: b.OfficerTermEnded, rows: Buffer
 def _on_election_annulled(
     entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: BufferedRows
 ) -> None:
-    _delete_officer_status_changes(
-        rows, next_year(entry.subject, data.for_year), data.office, data.unit, "elected"
-    )
+    cycle = next_year(entry.subject, data.for_year)
+    _note_undone_naming(entry, rows, cycle, data.office, data.unit, "elected")
+    _delete_officer_status_changes(rows, cycle, data.office, data.unit, "elected")
 
 
 @OFFICERS.on_withdrawn(*STATUS_AFTER)
@@ -129,7 +139,17 @@ def _on_decision_withdrawn(
     entry: ProjectedEntry, item: OfficerDecision, rows: BufferedRows
 ) -> None:
     status = STATUS_AFTER[type(item)]
+    if isinstance(item, b.OfficerCarriedOver):
+        _note_undone_naming(entry, rows, entry.subject, item.office, item.unit, status)
     _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, status)
+
+
+def _note_undone_naming(
+    entry: ProjectedEntry, rows: BufferedRows, cycle: str, office: str, unit: str, status: str
+) -> None:
+    if _status_change_positions_since(rows, cycle, office, unit, status):
+        key = {"cycle": cycle, "position": entry.position}
+        rows.put(undone_namings, **key, office=office, unit=unit, hash=entry.hash)
 
 
 def _status_change_positions_since(
@@ -200,84 +220,25 @@ class OfficerStep:
     position: int
 
 
-@dataclass(frozen=True, slots=True)
-class Officers:
-    """
-    The chair and deputies of one year, with the history of their appointment.
-
-    ``chair`` and ``deputy`` are ``None`` while the office is vacant. ``deputy`` is the most recently
-    appointed deputy, and ``deputies`` lists all of them in order of appointment. A unit that left or
-    merged before the year ended is only in ``history``, and so is one whose term was ``ended``. One that the
-    authority refused to recognise has the status ``refused``.
-    """
-
-    cycle: str
-    year: int
-    chair: OfficerStep | None
-    deputy: OfficerStep | None
-    history: list[OfficerStep]
-    deputies: list[OfficerStep]
-
-    def holders(self, office: str) -> list[OfficerStep]:
-        """Return those who hold *office*, in order of appointment."""
-        named = filter(None, (self.chair, *self.deputies))
-        return [step for step in named if step.office == office and step.status != "refused"]
-
-
-def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
-    """Return the chair and deputies that were named for a cycle, without those that have vacated their seats."""
-    frame = read_officers_as_cycle_state(read, cycle)
-    registry = read_registry(read, cycle)
-    leadership = registry.organised(frame.cluster, frame.year).leadership
-    history = [
-        _with_display_status(step, leadership) for step in _read_officer_status_changes(read, cycle)
-    ]
-    newest = {(step.office, step.unit): step for step in history}
-    seats = named_seats(registry, frame, snapshot_day(read))
-    named = [newest[seat.office, seat.officer.unit] for seat in seats if not seat.is_vacated]
-    latest = {step.office: step for step in named}
-    deputies = [step for step in named if step.office == "deputy"]
-    return Officers(cycle, frame.year, latest.get("chair"), latest.get("deputy"), history, deputies)
-
-
-def read_officers_as_cycle_state(
-    read: ReadSnapshot, cycle: str, until: date | None = None
-) -> Frame:
-    """Return a year's chair and deputies, optionally on an earlier day, in the form that the decision rules use."""
+def read_officers_as_cycle_state(read: ReadSnapshot, cycle: str) -> Frame:
+    """Return a year's chair and deputies in the form that the decision rules use."""
     frame = Frame(cycle)
-    for step in _read_officer_status_changes(read, cycle):
-        if until is not None and (step.on or "") > until.isoformat():
-            continue
+    for step in list_officer_steps(read, cycle):
         status: Any = step.status  # this read model uses the same status codes as the judges
-        frame = with_officer(frame, step.office, Officer(step.unit, status, step.hash))
+        day = date.fromisoformat(step.on) if step.on else None
+        ended_on = day if status == "ended" else None
+        officer = Officer(step.unit, status, step.hash, ended_on=ended_on, day=day)
+        frame = with_officer(frame, step.office, officer)
     return frame
 
 
-def _read_officer_status_changes(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
+def list_officer_steps(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
+    """Return the recorded steps of a year's officers, in log order."""
     steps = [
         OfficerStep(**{name: row[name] for name in OfficerStep.__slots__})
         for row in read.rows(officer_steps, cycle=cycle)
     ]
     return sorted(steps, key=lambda step: step.position)
-
-
-def _with_display_status(step: OfficerStep, leadership: str) -> OfficerStep:
-    """
-    Return an officer's status change with the status that pages should display.
-
-    If the cluster does not elect its officers, the status ``carried-over`` (kept from the previous year) is
-    replaced by the way in which the officer was appointed.
-    """
-    unvoted = step.status == "carried-over" and leadership != "vote"
-    return replace(step, status=leadership) if unvoted else step
-
-
-def officers_by_year(read: ReadSnapshot, authority: str, cluster: str) -> list[Officers]:
-    """Return a cluster's officers for every year, newest first."""
-    prefix = f"{authority}/{cluster}/"
-    cycles = {row["cycle"] for row in read.rows(officer_steps)}
-    by_year = [read_officers(read, cycle) for cycle in cycles if cycle.startswith(prefix)]
-    return sorted(by_year, key=lambda officers: -officers.year)
 
 
 def list_elected_units(read: ReadSnapshot, cycle: str) -> list[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from datetime import date
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.reporting.columns import (
@@ -18,7 +19,9 @@ from services.reporting.columns import (
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office, is_office_among
+from thidua.clock import local_day, parse_instant
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
@@ -215,6 +218,14 @@ def read_paper_records(read: ReadSnapshot, subject: str) -> dict[int, Record]:
 def paper_records_at_positions(read: ReadSnapshot, positions: Collection[int]) -> dict[int, Record]:
     """Return those log entries at *positions* that were entered from paper documents, keyed by position."""
     return _records_with_responses(read, read.preload(paper_records, "position", positions))
+
+
+def day_of_entry(read: ReadSnapshot, position: int) -> date:
+    """Return the day that the entry at *position* states, if it was entered from paper, or else the day of its arrival."""
+    if record := read.first(paper_records, position=position):
+        return date.fromisoformat(record["stated"])
+    [entry] = read.rows(timeline, position=position)
+    return local_day(parse_instant(entry["rx"]))
 
 
 def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:

@@ -11,6 +11,8 @@ from services.reporting.projections.awards.progress_queries import (
     preload_award_progress,
     read_award_progress,
 )
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.conference.standing import read_milestone_rows
 from services.reporting.projections.evidence.signed_papers import signed_papers
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.pledge.in_force import targets_in_force
@@ -75,7 +77,7 @@ def read_progress_boards(
     for table in (
         steps, milestones, suspensions, extensions, teams, period_reports,
         inspections.inspections, inspections.remedies, rulebooks, cycle_rows, drafts,
-        reports, signed_papers, pledges, target_results,
+        reports, signed_papers, pledges, target_results, conferences,
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
     preload_award_progress(read, cycles)
@@ -96,7 +98,7 @@ def read_progress_boards(
 
 def reached_milestones(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     """Return the time at which a cycle first reached each of its milestones."""
-    return {row["milestone"]: row["first"] for row in read.rows(milestones, cycle=cycle)}
+    return {name: row["first"] for name, row in read_milestone_rows(read, cycle).items()}
 
 
 def latest_result_position(read: ReadSnapshot, **filters: object) -> int:

@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.awards.awards import awards, council_votes, notices
 from services.reporting.projections.conference.conferences import reviews
+from services.reporting.projections.conference.standing import read_milestone_rows
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.rulebook.rules import parse_rulebook, rulebooks
-from services.reporting.projections.year.cycles import MILESTONES, conclusion_time, milestones
+from services.reporting.projections.year.cycles import MILESTONES, conclusion_time
 from thidua.clock import format_instant, local_day, parse_instant, start_of_local_day
 
 if TYPE_CHECKING:
@@ -43,7 +44,7 @@ class Milestone:
 
 def list_milestones(read: ReadSnapshot, cycle: str) -> list[Milestone]:
     """Return the milestones that a cycle has reached, in the usual order of a year."""
-    by_name = {row["milestone"]: row for row in read.rows(milestones, cycle=cycle)}
+    by_name = read_milestone_rows(read, cycle)
     return [
         _build_milestone(read, by_name[name]) for name in MILESTONES.values() if name in by_name
     ]

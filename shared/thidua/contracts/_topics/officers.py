@@ -32,7 +32,7 @@ class OfficerCarriedOver(EventData):
     """
     The authority names an officer for this year while the office is vacant.
 
-    The unit was elected before the log began, or replaces an officer whose unit has merged or left.
+    The unit was elected before the log began, or is appointed to a seat that its holder has vacated.
     *elected_on* is the date of that election or decision.
     """
 
@@ -46,9 +46,9 @@ class OfficerCarriedOver(EventData):
     @classmethod
     def _about(cls) -> About:
         return About(
-            name="giữ vai trò từ năm trước",
-            vi="{unit} giữ vai trò {office} theo kết quả bầu ngày {elected_on}",
-            en="{unit} is {office} by the election of {elected_on}",
+            name="ghi tên Cụm trưởng, Cụm phó",
+            vi="{who} ghi tên {unit} là {office}, theo văn bản ngày {elected_on}",
+            en="{who} entered {unit} as {office}, by a document of {elected_on}",
             remedy=Remedy(
                 key=("office", "unit"),
                 correctable=True,

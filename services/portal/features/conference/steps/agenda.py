@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.workspace.tabs import Link
-from services.portal.features.conference.conference import OFFICES
+from services.portal.features.conference.conference import OFFICES, item_key
 from services.portal.features.conference.steps import meeting, next_year, questions, secret_ballot
 from services.portal.features.conference.steps.running_ballot import ballot_step
 from services.portal.features.conference.steps.step import Step
@@ -17,8 +17,8 @@ from services.portal.features.secret_ballots.secret_tasks import voiding_way
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
+    from services.ballots.queries import AgendaItem
     from services.portal.features.conference.steps.step import Screen
-    from thidua.contracts.rulebook import Question
 
 # A title's code has no capital letter, so it cannot be one of these.
 _OPENING: Final = "Opening"
@@ -65,7 +65,7 @@ class Agenda:
         """Whether the presiding unit has turned to the current item itself."""
         if not screen.is_projected:
             self.step = self._secret_step(start, way) or self.step
-        self.awaits_next_year = next_year.awaits_next_year(screen.request.ledger, screen.year.cycle)
+        self.awaits_next_year = next_year.awaits_next_year(screen.request, screen.year.cycle)
         if self.awaits_next_year and screen.year.is_authority and not screen.is_projected:
             self.step = next_year.year_opening_step(screen)
 
@@ -83,6 +83,16 @@ class Agenda:
         yield Item(
             _OPENING, t("Khai mạc, điểm danh", "Opening and attendance"), is_quorate or is_closed
         )
+        yield from map(self._vote, state.by_elections(conference))
+        if state.reviews_year(conference):
+            yield from self._year_end_items()
+        yield Item(CLOSING, t("Bế mạc", "Closing"), is_closed, self._closing_step)
+
+    def _year_end_items(self) -> Iterator[Item]:
+        screen = self._screen
+        t = screen.t
+        state = screen.state
+        conference = screen.conference
         is_accepted = state.ranking is not None and conference.accepted == state.ranking.version
         is_approved = is_accepted and conference.accepted == state.approved_ranking_version
         yield Item(
@@ -91,36 +101,36 @@ class Agenda:
             is_approved,
             meeting.ranking_step,
         )
-        asked = state.questions_in_force
+        asked = [*map(state.agenda_item, state.questions_in_force)]
+        unvoted = (*OFFICES, *state.consensus_titles)
         titles = [
-            *(self._vote(x) for x in asked if x.about not in (*OFFICES, *state.consensus_titles)),
+            *(self._vote(x) for x in asked if x.question.about not in unvoted),
             *map(self._consent, state.consensus_titles),
         ]
         yield from (item if is_accepted else item._replace(step=None) for item in titles)
-        yield from (self._vote(question) for question in asked if question.about in OFFICES)
+        yield from (self._vote(one) for one in asked if one.question.about in OFFICES)
         title = (
             f"{t('Giao ước năm', 'Pledge of')} {screen.year.formatter.year(screen.next_year.year)}"
         )
         yield Item(PLEDGE, title, next_year.is_pledge_signed(screen), next_year.awaited_pledge_step)
-        yield Item(CLOSING, t("Bế mạc", "Closing"), is_closed, self._closing_step)
 
-    def _vote(self, question: Question) -> Item:
-        voting = self._screen.state.agenda_item(question)
-        item = Item(
-            question.about, question_title(self._screen.year, question.about), is_done=False
-        )
+    def _vote(self, voting: AgendaItem) -> Item:
+        year = self._screen.year
+        question = voting.question
+        key = item_key(question.about, voting.for_year, year.frame.year)
+        item = Item(key, question_title(year, question.about, voting.for_year), is_done=False)
         if any(ballot.is_in_progress for ballot in voting.ballots):
             return item
         if voting.open_tie and voting.open_tie.tied:
             return item._replace(
-                step=partial(questions.tie_step, about=question.about, tie=voting.open_tie.tied)
+                step=partial(questions.tie_step, item=voting, tie=voting.open_tie.tied)
             )
         vote = voting.awaited_vote
         if vote is None:
             return item._replace(is_done=True)
         if not vote.places or not questions.eligible_units(vote.candidates):
             return item
-        way = self._ways.get(question.about, "")
+        way = self._ways.get(key, "")
         return item._replace(step=partial(questions.vote_step, item=voting, vote=vote, way=way))
 
     def _consent(self, about: str) -> Item:
@@ -147,9 +157,9 @@ class Agenda:
             if secret.stage == "unused":
                 continue
             if screen.is_in_session:
-                if secret.can_open and start == draft.about:
+                if secret.can_open and start == screen.key_of(draft):
                     return secret_ballot.opening_step(screen, secret)
-            elif draft.conference is None and start in {"", draft.about}:
+            elif draft.conference is None and start in {"", screen.key_of(draft)}:
                 step = Step(
                     title=screen.t("Bỏ phiếu ngoài hội nghị", "A ballot outside the conference")
                 )
@@ -165,28 +175,30 @@ class Agenda:
         """Return the item whose secret ballot was drafted during the session. One drafted earlier waits for its turn."""
         for secret in self._screen.state.secret_ballots:
             if secret.election.is_drafted_in_session and secret.stage != "unused":
-                return secret.draft.about
+                return self._screen.key_of(secret.draft)
         return ""
 
     def _choose_step(self, start: str) -> Step | None:
         screen = self._screen
         by_key = {item.key: item for item in self.items}
         if screen.conference.state == "closed" and not screen.is_projected:
-            pledge = by_key[PLEDGE].title
-            return meeting.minutes_step(screen) or next_year.own_pledge_step(screen, pledge)
+            pledge = by_key.get(PLEDGE)
+            minutes = meeting.minutes_step(screen)
+            return minutes or (next_year.own_pledge_step(screen, pledge.title) if pledge else None)
         if screen.year.frame.closed or screen.conference.state == "closed":
             return None
         held = screen.state.ballots_at(screen.conference)
         running = [ballot for ballot in held if ballot.is_in_progress]
         if running or not (start and screen.presides):
             # The unfinished items before the latest ballot were postponed.
-            start = held[-1].about if running or (held and by_key[_RANKING].is_done) else ""
-            if not running and by_key[_RANKING].is_done:
+            is_ranked = _RANKING not in by_key or by_key[_RANKING].is_done
+            start = screen.key_of(held[-1]) if running or (held and is_ranked) else ""
+            if not running and is_ranked:
                 start = self._item_being_prepared() or start
         first = [*by_key].index(start) if start in by_key else 0
         self.postponed = [item for item in self.items[:first] if item.is_available]
         if running:
-            self.current = by_key.get(running[-1].about)
+            self.current = by_key.get(screen.key_of(running[-1]))
             return None if screen.is_projected else ballot_step(screen, running[-1])
         if not by_key[_OPENING].is_done:
             self.current = by_key[_OPENING]
@@ -200,7 +212,7 @@ class Agenda:
         if screen.is_projected:
             is_for_reading = item.key in {_RANKING, PLEDGE}
             return item.step(screen, item.title) if item.step and is_for_reading else None
-        return self._item_step(item, by_key[PLEDGE])
+        return self._item_step(item, by_key.get(PLEDGE))
 
     def _opening_step(self, title: str) -> Step:
         screen = self._screen
@@ -210,11 +222,13 @@ class Agenda:
             return meeting.opening_step(screen, title)
         return meeting.step_of_another(screen, title)
 
-    def _item_step(self, item: Item, pledge: Item) -> Step:
+    def _item_step(self, item: Item, pledge: Item | None) -> Step:
         screen = self._screen
         # A member can sign between any two votes, because the item before the pledge may be postponed.
-        if (item is pledge or not screen.presides) and (
-            own := next_year.own_pledge_step(screen, pledge.title)
+        if (
+            pledge
+            and (item is pledge or not screen.presides)
+            and (own := next_year.own_pledge_step(screen, pledge.title))
         ):
             return own
         if item.step and (screen.presides or item is pledge):

@@ -42,12 +42,16 @@ def step_of_another(screen: Screen, title: str) -> Step:
     notes = [f"{screen.name(unit)} {t('chủ trì và ký bước này.', 'presides and signs this step.')}"]
     if not is_open:
         deputies = screen.names(screen.state.officers[1:])
+        deputy_seats = [seat for seat in screen.state.seats if seat.office == "deputy"]
         no_deputy = t(
             "Hiện không có Cụm phó: nếu Cụm trưởng vắng, cơ quan chủ trì giao một đơn vị làm Cụm phó.",
             "There is no deputy: if the chair is absent, the authority names a member as deputy.",
         )
         deputy = f"{t('Cụm trưởng vắng thì', 'If the chair is absent:')} {deputies}."
-        notes.append(deputy if deputies else no_deputy)
+        if deputies:
+            notes.append(deputy)
+        elif not any(seat.is_vacated or seat.holder == unit for seat in deputy_seats):
+            notes.append(no_deputy)
     links = screen.links(screen.tasks(b.ConferenceTakenOver, conference=screen.conference.name))
     return Step(title=title, notes=notes, other_links=[*links, *links_to_presiding(screen)])
 
@@ -74,7 +78,7 @@ def opening_step(screen: Screen, title: str) -> Step:
     fields = []
     facts = []
     early = early_conference_notice(screen.request, screen.request.ledger, screen.year.cycle)
-    if screen.state.conference is None:
+    if screen.state.meeting is None:
         usual = None if early else screen.name(screen.code)
         place = screen.cell("place", "line", t("Địa điểm", "Place"), usual)
         fields.append(place)
@@ -202,6 +206,13 @@ def closing_step(screen: Screen, title: str, unfinished: Sequence[str]) -> Step:
             "No vote is possible after the closing. The minutes and the pledge can be signed later.",
         )
     ]
+    if not screen.state.reviews_year(screen.conference):
+        notes = [
+            t(
+                "Sau khi bế mạc không biểu quyết được nữa. Hội nghị này không thay cho hội nghị tổng kết.",
+                "No vote is possible after the closing. This meeting does not replace the year-end conference.",
+            )
+        ]
     if unfinished:
         notes.insert(0, f"{t('Còn dở', 'Unfinished')}: {'; '.join(unfinished)}.")
     return Step(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, assert_never, cast
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
@@ -16,16 +16,17 @@ from thidua.contracts.base import next_year
 from thidua.deciding.registry import regulation_in_force
 
 if TYPE_CHECKING:
-    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.facts import Fact
     from services.portal.features.conference.steps.step import Screen
 
 
-def awaits_next_year(ledger: Ledger, cycle: str) -> bool:
-    """Return whether a cycle's conference is convened or in session while the following year is not open."""
+def awaits_next_year(request: DeskRequest, cycle: str) -> bool:
+    """Return whether a cycle's year-end conference is convened or in session while the following year is not open."""
+    ledger = request.ledger
     frame = ledger.frame(cycle)
-    if frame.closed or not ballots.has_unclosed_conference(ledger.ballots, cycle):
+    if frame.closed or not ballots.is_year_end_under_way(ledger.ballots, cycle, request.now):
         return False
     return not ledger.frame(next_year(cycle, frame.year + 1)).opened
 
@@ -102,8 +103,17 @@ def own_pledge_step(screen: Screen, title: str) -> Step | None:
 
 
 def _has_chair(screen: Screen) -> bool:
-    chair = screen.next_year.chair
-    return chair is not None and chair.status != "refused"
+    """Return whether next year has a chair, or somebody who acts for one that left. The pledge then opens."""
+    chair, *_ = screen.request.ledger.seats(screen.next_year.subject, screen.year.today)
+    match chair.state:
+        case "elected" | "held":
+            return True
+        case "ended" | "promoted" | "departed":
+            return chair.acting is not None
+        case "unfilled" | "refused" | "undone":
+            return False
+        case _:
+            assert_never(chair.state)
 
 
 def _signature(screen: Screen, version: int) -> tuple[Cell, Fact]:

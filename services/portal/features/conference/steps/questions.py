@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, cast
 
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link
-from services.portal.features.conference.conference import OFFICES
+from services.portal.features.conference.conference import OFFICES, item_key
 from services.portal.features.conference.steps import paper_slips, secret_ballot
 from services.portal.features.conference.steps.step import Step
 from services.portal.features.conference.vote_cells import question_title
@@ -58,9 +58,15 @@ class _UnitChoice:
     """
 
     def __init__(
-        self, screen: Screen, about: str, units: Sequence[str], suggested: Collection[str]
+        self,
+        screen: Screen,
+        about: str,
+        units: Sequence[str],
+        suggested: Collection[str],
+        for_year: int | None = None,
     ) -> None:
-        claims = _other_claims(screen, about, units)
+        # Next year's offices do not bar a unit from this year's.
+        claims = {} if for_year == screen.year.frame.year else _other_claims(screen, about, units)
         self.notes = [note for notes in claims.values() for note in notes]
         suggested = set(suggested).difference(claims)
         self.cells: list[Cell] = [
@@ -109,8 +115,9 @@ def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote, way:
     """Put a question to the vote in the chosen *way*, and offer the other ways."""
     t = screen.t
     about = item.question.about
+    key = item_key(about, item.for_year, screen.year.frame.year)
     for secret in reversed(screen.state.secret_ballots):
-        if secret.draft.about == about and secret.stage != "unused":
+        if screen.key_of(secret.draft) == key and secret.stage != "unused":
             return secret_ballot.opening_step(screen, secret)
     if vote.previous:
         title = f"{title}, {t('vòng', 'round')} {vote.round}"
@@ -122,7 +129,7 @@ def vote_step(screen: Screen, title: str, item: AgendaItem, vote: NextVote, way:
     way = next(one for one in (way, _way_so_far(screen, item), _OPEN) if one in ways)
     build = {_OPEN: _roll_call_step, _PAPER: _paper_step, _ELECTRONIC: _electronic_step}[way]
     others = [
-        (Link(t(*label), f"?muc={about}&cach={other}"), t(*needs))
+        (Link(t(*label), f"?muc={key}&cach={other}"), t(*needs))
         for other, (label, needs) in ways.items()
         if other != way
     ]
@@ -133,7 +140,8 @@ def _way_so_far(screen: Screen, item: AgendaItem) -> str:
     """Return the way in which a question was begun, so that its next round is not made public by an oversight."""
     if item.ballots and item.ballots[-1].mode == "paper":
         return _PAPER
-    if screen.state.latest_secret_draft(item.question.about):
+    draft = screen.state.latest_secret_draft(item.question.about)
+    if draft and item.for_year in {None, draft.for_year}:
         return _ELECTRONIC
     return _OPEN
 
@@ -141,7 +149,8 @@ def _way_so_far(screen: Screen, item: AgendaItem) -> str:
 def _nominee_choice(screen: Screen, item: AgendaItem, vote: NextVote) -> _UnitChoice:
     about = item.question.about
     eligible = eligible_units(vote.candidates)
-    choice = _UnitChoice(screen, about, eligible, screen.state.suggested_nominees(item, vote))
+    suggested = screen.state.suggested_nominees(item, vote)
+    choice = _UnitChoice(screen, about, eligible, suggested, item.for_year)
     if vote.previous:
         # The rules fix the nominees of a further round.
         choice.cells = []
@@ -161,6 +170,7 @@ def _electronic_step(screen: Screen, title: str, item: AgendaItem, vote: NextVot
     choice = _nominee_choice(screen, item, vote)
     tasks = screen.tasks(ElectionDrafted, about=item.question.about)
     offered = cast("ElectionDrafted", tasks[0].offer.data)
+    offered = offered.model_copy(update={"for_year": item.for_year, "previous": vote.previous})
     step = secret_ballot.drafting_step(screen, title, offered, choice.chosen)
     what = t(
         f"Phiếu kín điện tử, lấy tối đa {vote.places} đơn vị.",
@@ -254,9 +264,9 @@ def _roll_call_notes(screen: Screen, item: AgendaItem, vote: NextVote) -> list[s
     return notes
 
 
-def tie_step(screen: Screen, title: str, about: str, tie: b.TieLeftOpen) -> Step:
+def tie_step(screen: Screen, title: str, item: AgendaItem, tie: b.TieLeftOpen) -> Step:
     t = screen.t
-    choice = _UnitChoice(screen, about, tie.among, ())
+    choice = _UnitChoice(screen, item.question.about, tie.among, (), item.for_year)
     usual = "Bốc thăm tại hội nghị" if tie.left_to == "lots" else "Hội nghị thảo luận và quyết định"
     reason = screen.cell("reason", "line", t("Cách quyết định", "How it was decided"), usual)
     decided = screen.act(

@@ -155,7 +155,7 @@ def opening_step(screen: Screen, secret: ballots.SecretProgress) -> Step:
     """Open a drafted ballot, once the presiding unit has ticked each present unit that will have no vote."""
     t = screen.t
     draft = secret.draft
-    title = f"{t('Mở hòm phiếu', 'Open the ballot')}: {question_title(screen.year, draft.about)}"
+    title = f"{t('Mở hòm phiếu', 'Open the ballot')}: {question_title(screen.year, draft.about, draft.for_year)}"
     if not secret.can_open:
         note = t(
             "Nút mở hiện ở đây khi mọi người giữ khóa đã đối chiếu và đủ số đơn vị đăng ký.",
@@ -233,10 +233,10 @@ def voiding_step(screen: Screen, secret: ballots.SecretProgress) -> Step:
     reason = screen.cell("reason", "line", t("Lý do", "Reason"), usual)
     return Step(
         name=f"void {draft.ballot}",
-        title=f"{t('Hủy phiếu kín', 'Void the secret ballot')}: {question_title(screen.year, draft.about)}",
+        title=f"{t('Hủy phiếu kín', 'Void the secret ballot')}: {question_title(screen.year, draft.about, draft.for_year)}",
         notes=[note],
         fields=[reason],
         button=t("Ký và hủy cuộc này", "Sign and void it"),
         facts=[screen.act(b.BallotVoided, reason, ballot=draft.ballot, reason=reason.value)],
-        other_links=[Link(t("Không hủy", "Keep it"), f"?muc={draft.about}")],
+        other_links=[Link(t("Không hủy", "Keep it"), f"?muc={screen.key_of(draft)}")],
     )

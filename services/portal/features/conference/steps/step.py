@@ -17,7 +17,11 @@ from services.portal.core.workspace.editor import YearEditor
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.planner import Planner
 from services.portal.core.workspace.tabs import Link
-from services.portal.features.conference.conference import is_on_screen, members_without_keys
+from services.portal.features.conference.conference import (
+    is_on_screen,
+    item_key,
+    members_without_keys,
+)
 from thidua.contracts.ballots import VoteCast, VoteCorrected
 from thidua.contracts.base import next_year
 
@@ -35,6 +39,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.scoring.ranking import Ranking
     from thidua.contracts import EventData
     from thidua.contracts.pledges import PledgeDraftedV3, Target
+    from thidua.contracts.secret_ballots import ElectionDrafted
 
 _SERVICES: Final = ("ballots", "pledges")
 _MINUTES: Final = (2, 5, 10, 15, 30, 60)
@@ -125,9 +130,7 @@ class Screen:
         self.authority = self.year.frame.authority
         self.next_year = request.ledger.frame(next_year(cycle, self.year.frame.year + 1))
         self.state = state or ballots.YearEndState(request.ledger.ballots, cycle, request.now)
-        self.conference = self.state.conference or ballots.Conference(
-            self.state.unused_name("hoi-nghi")
-        )
+        self.conference = self.state.meeting_or_next
         self.is_in_session = self.conference.state == "open"
         self.leader = self.conference.presiding
         """The presiding unit or, if its term was ended, the acting chair, which must take over."""
@@ -140,6 +143,10 @@ class Screen:
         )
         self.keyless = members_without_keys(request.ledger, self.authority, self.state.members)
         self._tasks: dict[str, tuple[Task, ...]] = {}
+
+    def key_of(self, vote: ballots.Ballot | ElectionDrafted) -> str:
+        """Return the key of the agenda's item to which a ballot or a secret draft belongs."""
+        return item_key(vote.about, vote.for_year, self.year.frame.year)
 
     def name(self, code: str) -> str:
         return self.year.formatter.name(code)

@@ -1,0 +1,48 @@
+"""The sentences with which pages and mail tell of a vacated seat."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, assert_never
+
+from thidua._language import Bilingual
+
+if TYPE_CHECKING:
+    from thidua.deciding._seats import Seat
+
+
+def describe_cause(seat: Seat) -> Bilingual | None:
+    """Return why a seat is vacant, as the words that follow the name of the unit that left it."""
+    match seat.state:
+        case "unfilled" | "elected" | "held":
+            return None
+        case "refused":
+            return Bilingual("không được công nhận", "was not recognised")
+        case "ended":
+            return Bilingual("đã thôi giữ chức danh", "has had its term ended")
+        case "promoted":
+            return Bilingual("đã lên làm Cụm trưởng", "has become the chair")
+        case "departed":
+            return Bilingual("không còn là thành viên", "is no longer a member")
+        case "undone":
+            return Bilingual("bị hủy việc bầu hoặc cử", "had its election or appointment undone")
+        case _:
+            assert_never(seat.state)
+
+
+def describe_duty(seat: Seat) -> Bilingual | None:
+    """Return what a seat needs, as the words that follow the name of whoever owes it."""
+    step = seat.next_step
+    if step is None:
+        return None
+    match step.kind:
+        case "recognition":
+            duty = Bilingual("xem xét công nhận kết quả bầu", "decide on its recognition")
+        case "election":
+            duty = Bilingual("tổ chức bầu bổ sung", "hold a by-election")
+        case "appointment":
+            duty = Bilingual("cử một đơn vị thành viên thay", "appoint a member")
+        case _:
+            assert_never(step.kind)
+    if step.is_required:
+        return Bilingual(f"cần {duty.vi}", f"has to {duty.en}")
+    return Bilingual(f"có thể {duty.vi}", f"may {duty.en}")

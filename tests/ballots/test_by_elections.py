@@ -1,0 +1,224 @@
+"""What judge version 11 changes about a vacated seat. In 2020, Lai Châu is chair and Lào Cai its deputy."""
+
+from datetime import date
+
+import pytest
+
+from tests.ballots import conference_2020 as conference
+from tests.ballots.conference_2020 import judged_by, offered, organised
+from tests.ballots.officer_stories import (
+    AT,
+    acting,
+    after,
+    appointed,
+    decide,
+    ended,
+    recognised,
+    refused,
+    with_last_years_officers,
+    with_two_deputies,
+)
+from tests.ballots.remedies.stories import withdrawal
+from tests.ballots.year_2020 import CYCLE, MINISTRY, NEXT, initial_story
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.deciding.registry import acting_chair, acting_deputies
+from thidua.refusals import Code
+from thidua.testing.story import local
+
+DEPUTY = "/units/LCA"
+CLOSES = "2020-11-21 12:01"
+JUNE = date(2020, 6, 1)
+
+
+def with_rulebook(story):
+    story.given(AT, "/units/LCH", conference.book())
+    return story
+
+
+def vacancy(story=None):
+    return after(ended("chair", "LCH", JUNE), story=with_rulebook(story or initial_story()))
+
+
+def opening(office, unit, year=2020, name="bau"):
+    return b.BallotOpened(
+        ballot=name,
+        about=office,
+        mode="roll-call",
+        nominees=(unit,),
+        for_year=year,
+        closes=local(CLOSES),
+    )
+
+
+def win(story, office, unit, year=2020, name="bau", by=DEPUTY):
+    """Hold a written ballot that every member answers, and return the event that opened it."""
+    opened = opening(office, unit, year, name)
+    assert decide(story, opened, by) is None
+    for voter in sorted(story.fold.cycle(CYCLE).ballots[name].roll):
+        assert (
+            decide(story, b.VoteCast(ballot=name, marks={unit: "yes"}), f"/units/{voter}") is None
+        )
+    story.due(CYCLE, CLOSES)
+    assert story.fold.cycle(CYCLE).ballots[name].outcome.passed == (unit,)
+    return opened
+
+
+def with_outgoing_rule(story):
+    regulation = story.fold.view().registry(CYCLE).regulations[2020]
+    story.given(AT, MINISTRY, regulation.model_copy(update={"acting": "outgoing"}))
+    return story
+
+
+def roles(story, day=date(2020, 11, 21), version=11):
+    """Return who acts as chair, and who has a deputy's role."""
+    view = story.fold.view()
+    frame = view.cycle(CYCLE).frame
+    facts = (view.registry(CYCLE), frame, view.cycle(frame.before).frame, day, version)
+    return acting_chair(*facts), acting_deputies(*facts)
+
+
+@pytest.mark.parametrize(("version", "code"), [(10, Code.OVERLAP), (11, None)])
+def test_the_deputy_can_stand_for_or_be_appointed_to_this_years_vacant_chair(version, code):
+    assert (
+        decide(vacancy(judged_by(initial_story(), version)), opening("chair", "LCA"), DEPUTY)
+        is code
+    )
+    assert decide(vacancy(judged_by(initial_story(), version)), appointed("chair", "LCA")) is code
+
+
+def test_the_deputy_leaves_its_seat_when_it_is_recognised_and_not_when_it_is_elected():
+    story = vacancy()
+    win(story, "chair", "LCA")
+    assert roles(story) == ("LCA", ("LCA",))
+    assert decide(story, appointed("deputy", "SLA")) is Code.ALREADY_DONE
+
+    after(recognised("chair", "LCA"), story=story)
+
+    assert roles(story) == ("LCA", ())
+    assert roles(story, date(2020, 11, 20)) == ("LCA", ("LCA",))
+    assert decide(story, ended("deputy", "LCA")) is Code.STATE_FORBIDS
+    assert decide(story, appointed("deputy", "SLA")) is None
+
+
+def test_a_refusal_leaves_the_deputy_in_its_seat():
+    story = vacancy()
+    win(story, "chair", "LCA")
+
+    after(refused("chair", "LCA"), story=story)
+
+    assert roles(story) == ("LCA", ("LCA",))
+
+
+@pytest.mark.parametrize("is_refilled", [False, True])
+@pytest.mark.parametrize("undone", ["appointment", "recognition", "election"])
+def test_undoing_a_promotion_restores_the_deputy_unless_its_seat_is_refilled(undone, is_refilled):
+    story = vacancy()
+    steps = {"appointment": appointed("chair", "LCA")}
+    if undone != "appointment":
+        steps = {"election": win(story, "chair", "LCA"), "recognition": recognised("chair", "LCA")}
+    after([*steps.values()][-1], story=story)
+    if is_refilled:
+        after(appointed("deputy", "SLA"), story=story)
+
+    code = decide(story, withdrawal(steps[undone]))
+
+    assert code is (Code.STATE_FORBIDS if is_refilled else None)
+    assert roles(story)[1] == (("SLA",) if is_refilled else ("LCA",))
+
+
+def test_the_other_deputy_keeps_its_seat_after_a_promotion():
+    story = after(
+        appointed("chair", "LCA"), appointed("deputy", "SLA"), story=vacancy(with_two_deputies())
+    )
+
+    assert roles(story) == ("LCA", ("HGI", "SLA"))
+
+
+def test_a_chair_elect_cannot_be_elected_or_appointed_deputy():
+    story = after(ended("deputy", "LCA"), appointed("deputy", "HGI"), story=vacancy())
+    win(story, "chair", "SLA", by="/units/HGI")
+    after(ended("deputy", "HGI"), story=story)
+
+    assert decide(story, opening("deputy", "SLA", name="pho"), "/units/SLA") is Code.OVERLAP
+    assert decide(story, appointed("deputy", "SLA")) is Code.OVERLAP
+
+
+@pytest.mark.parametrize(("first", "second"), [("chair", "deputy"), ("deputy", "chair")])
+def test_no_unit_wins_both_of_next_years_offices(first, second):
+    story = with_rulebook(initial_story())
+    story.given(AT, MINISTRY, u.CycleOpened(), NEXT)
+    win(story, first, "SLA", 2021)
+
+    assert decide(story, opening(second, "SLA", 2021, "hai"), DEPUTY) is Code.OVERLAP
+    assert decide(story, appointed(second, "SLA"), cycle=NEXT) is Code.OVERLAP
+
+
+@pytest.mark.parametrize(("version", "code"), [(10, None), (11, Code.DATE_INVALID)])
+def test_a_term_cannot_end_before_its_holder_was_named(version, code):
+    def story():
+        named = appointed("chair", "SLA").model_copy(update={"elected_on": date(2020, 7, 1)})
+        return after(named, story=vacancy(judged_by(initial_story(), version)))
+
+    assert decide(story(), ended("chair", "SLA", date(2020, 6, 30))) is code
+    for corrected in (ended("chair", "SLA", date(2020, 6, 30)), appointed("chair", "SLA")):
+        ended_story = after(ended("chair", "SLA", date(2020, 7, 1)), story=story())
+        assert decide(ended_story, corrected, correction="Sai ngày") is code
+
+
+def test_a_promotion_cannot_precede_the_deputys_naming():
+    story = after(ended("deputy", "LCA"), appointed("deputy", "HGI"), story=vacancy())
+    early = appointed("chair", "HGI").model_copy(update={"elected_on": JUNE})
+
+    assert decide(story, early) is Code.DATE_INVALID
+
+
+@pytest.mark.parametrize(("version", "code"), [(10, None), (11, Code.STATE_FORBIDS)])
+@pytest.mark.parametrize("successor", ["SLA", "HGI"])
+def test_an_election_is_not_annulled_once_its_seat_has_a_later_holder(version, code, successor):
+    story = vacancy(judged_by(initial_story(), version))
+    opened = win(story, "chair", "SLA")
+    after(ended("chair", "SLA"), appointed("chair", successor), story=story)
+
+    assert decide(story, withdrawal(opened)) is code
+
+
+def test_the_holder_of_another_seat_does_not_prevent_an_annulment():
+    story = after(
+        ended("deputy", "LCA"), story=organised(with_rulebook(initial_story()), deputies=2)
+    )
+    opened = win(story, "deputy", "SLA", by="/units/LCH")
+    after(appointed("deputy", "HGI"), story=story)
+
+    assert decide(story, withdrawal(opened)) is None
+    assert acting(story) == ("LCH", "HGI")
+
+
+@pytest.mark.parametrize(("cause", "under_10"), [("ended", "SLA"), ("left", "DBN")])
+def test_under_the_outgoing_rule_the_deputy_acts_until_the_winner_is_recognised(cause, under_10):
+    story = with_outgoing_rule(with_last_years_officers())
+    if cause == "ended":
+        vacancy(story)
+    else:
+        conference.befall(with_rulebook(story), "LCH", "left")
+    win(story, "chair", "SLA")
+    assert (roles(story, version=10)[0], roles(story)[0]) == (under_10, "LCA")
+
+    after(recognised("chair", "SLA"), story=story)
+
+    assert roles(story)[0] == "SLA"
+
+
+@pytest.mark.parametrize(("version", "chair"), [(10, "SLA"), (11, "LCA")])
+def test_a_successor_has_no_role_before_the_day_of_its_naming(version, chair):
+    story = after(appointed("chair", "SLA"), story=vacancy())
+
+    assert roles(story, date(2020, 7, 1), version)[0] == chair
+
+
+def test_the_by_election_is_required_and_does_not_suggest_the_unit_that_left():
+    [offer] = [one for one in offered(vacancy(), b.BallotOpened, DEPUTY) if one.is_required]
+
+    assert (offer.data.about, offer.data.for_year) == ("chair", 2020)
+    assert "LCH" not in offer.data.nominees
+    assert "LCA" in offer.data.nominees
