@@ -71,14 +71,14 @@ def _requests(read: ReadSnapshot, cycle: str, today: date) -> Iterator[tuple[str
                 continue
         link = task_link(cycle, event.word())
         action = read_cluster_terminology(read, cycle).say(linked_action(link) or "")
-        text = describe_vacancy(read, cycle, seat)
+        text = _describe_vacancy(read, cycle, seat)
         item = Item(heading=HEADINGS["waiting"], text=text, link=link, action=action)
         # A ballot that fails makes the request a new one.
         key = f"{seat.office} {seat.leaver} {step.kind} {step.owed_by} {len(states)}"
         yield step.owed_by, key, item
 
 
-def describe_vacancy(read: ReadSnapshot, cycle: str, seat: Seat) -> str:
+def _describe_vacancy(read: ReadSnapshot, cycle: str, seat: Seat) -> str:
     """Say why a vacated seat is vacant, and who has to fill it."""
     say = read_cluster_terminology(read, cycle).say
     names = get_name_lookup(read)

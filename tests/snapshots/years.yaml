@@ -1096,3 +1096,5 @@
   - print: [cong-nhan/ca-nam]
   - read: [$api/officers]
   - SYT officer-carried-over: {office: chair, unit: QU, elected_on: 2026-10-13, basis: QĐ 155}
+  - SYT officer-carried-over: {office: deputy, unit: XU, elected_on: 2026-10-13, basis: QĐ 156}
+  - SYT ballot-event-withdrawn: {event: officer-carried-over, item: {office: deputy, unit: XU}, reason: Ghi nhầm đơn vị}

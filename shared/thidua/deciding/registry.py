@@ -694,7 +694,11 @@ def _acting_chair_v2(
         and regulation.acting == "outgoing"
     ):
         chairs = (outgoing_chair, current_chair)
-        if _is_refilling_chair(registry, frame, version):
+        # After a withdrawal or an annulment, last year's chair acts again if there is one.
+        is_undone = version >= DEPUTY_ACTS_UNTIL_RECOGNITION_SINCE and any(
+            office == "chair" for office, _, _ in frame.undone
+        )
+        if _is_refilling_chair(registry, frame, version) or (is_undone and outgoing_chair is None):
             chairs = ()
             last_resort = [current_chair.unit]
     officers = [

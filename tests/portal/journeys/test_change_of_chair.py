@@ -42,9 +42,12 @@ class Official(Clerk):
         self.year = year
         self.code = code
 
-    def arrives(self, path=None):
-        # Days have passed, so the earlier sign-in has expired.
+    def leaves(self):
+        """Close the page, which would go on asking for news after its sign-in has expired."""
         self.page.goto("about:blank")
+
+    def arrives(self, path=None):
+        self.leaves()
         self.page = self.new_page()
         self.main = self.page.locator("main")
         self.page.set_viewport_size(self.size)
@@ -141,9 +144,9 @@ def elect(year, deputy, voter):
     deputy.arrives()
     deputy.go("Khai mạc hội nghị")
     deputy.signs_step("Ký và khai mạc")
-    expect(deputy.main.get_by_label("Đơn vị AA")).not_to_be_checked()
+    expect(deputy.main.get_by_role("checkbox", name="Đơn vị AA")).not_to_be_checked()
     for unit in UNITS[2:]:
-        deputy.press(deputy.main.get_by_label(f"Đơn vị {unit}"))
+        deputy.press(deputy.main.get_by_role("checkbox", name=f"Đơn vị {unit}"))
     deputy.signs_step("Ký và mở biểu quyết")
     voter.follows_mail(year.mails(), "Hạn bỏ phiếu")
     voter.look("phone-vote")
@@ -152,6 +155,8 @@ def elect(year, deputy, voter):
     voter.press(voter.page.locator("#sign"))
     voter.signatures += 1
     expect(voter.page.locator("#receipt .own-vote")).to_be_visible()
+    voter.leaves()
+    deputy.leaves()
     for unit in set(UNITS) - {voter.code}:
         year.send(b.VoteCast(ballot="phieu-1", marks={"BB": "yes"}), unit)
     year.clock.shift(3600)
@@ -160,6 +165,7 @@ def elect(year, deputy, voter):
     deputy.go("Điều hành hội nghị")
     deputy.signs_step("Ký và bế mạc")
     deputy.look("closed")
+    deputy.leaves()
 
 
 def recognise_and_name_deputy(year, authority):
@@ -171,7 +177,9 @@ def recognise_and_name_deputy(year, authority):
     assert "Đang khuyết Cụm phó" in year.mails()["BB"]
     authority.arrives(f"/nam/{CYCLE}")
     authority.look("board")
-    authority.arrives(f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}/quy-che")
+    authority.arrives(f"/ban-lam-viec/{AUTHORITY}/dieu-hanh/{CYCLE}")
+    authority.look("vacant-deputy")
+    authority.go("Cử đơn vị thay")
     authority.main.locator('[name="lanh-dao/1"]').select_option("CC")
     authority.fills(**{"lanh-dao/1/quyet-dinh": "241/QĐ-B"})
     authority.page.keyboard.press("Tab")
@@ -229,9 +237,7 @@ def test_the_deputy_succeeds_a_chair_that_resigns_in_june(
 
             for person in (authority, deputy, voter):
                 record_property(person.code, (person.clicks, person.signatures))
-                print(person.code, (person.clicks, person.signatures))
-                # An open conference screen would keep polling the stopped server.
-                person.page.goto("about:blank")
+                person.leaves()
         officers = run(year.authority.api("officers"))
         year.mail.close()
     assert (officers["chair"]["unit"], officers["deputy"]["unit"]) == ("BB", "CC")

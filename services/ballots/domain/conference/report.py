@@ -10,6 +10,7 @@ from services.ballots.domain.conference.meeting import (
     check_current_ranking,
     conference_presided_by_unit,
 )
+from services.ballots.domain.conference.standing import meetings_of_kind
 from services.ballots.domain.event_context import (
     EventContext,
     check_scoring_closed,
@@ -137,7 +138,7 @@ def chair_actions(context: EventContext) -> Iterator[Offer]:
         conference=conference_presided_by_unit(context), ranking=ranking.version
     )
     # The conference approves the ranking, so the task arises once it has met, and is then its presiding unit's.
-    has_met = any(one.presiding for one in context.cycle.conferences.values())
+    has_met = any(one.presiding for one in meetings_of_kind("year-end", context))
     is_due = has_met or context.cycle.approved is not None
     if context.is_meeting and approved.conference is None:
         is_due = False

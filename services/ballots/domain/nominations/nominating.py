@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.awards.conferring import check_exclusive_titles
 from services.ballots.domain.conference.meeting import conference_presided_by_unit
+from services.ballots.domain.conference.standing import meetings_of_kind
 from services.ballots.domain.event_context import (
     EventContext,
     UnitTitle,
@@ -252,7 +253,7 @@ def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[
 def _awaits_nominee(context: EventContext, office: str, year: int) -> bool:
     """Return whether the attendance is taken, and no ballot on an office has named its own nominees."""
     cycle = context.cycle
-    if not any(one.attending for one in cycle.conferences.values()):
+    if not any(one.attending for one in meetings_of_kind("year-end", context)):
         return False
     return all(
         (one.about, one.for_year) != (office, year)

@@ -19,6 +19,7 @@ from services.portal.core.forms.record_source import (
 )
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import (
+    BallotOpened,
     ConferenceConvened,
     CouncilVoted,
     CountRecorded,
@@ -125,8 +126,11 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
         return to_form_input(
             shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
         )
+    # Without a meeting, a roll call is the only way of voting that this form opens.
+    is_written_ballot = isinstance(task.offer.data, BallotOpened) and not task.offer.data.conference
     if (
-        not (task.offer.is_required or task.event_name in _BLANK_EVENTS)
+        is_written_ballot
+        or not (task.offer.is_required or task.event_name in _BLANK_EVENTS)
         or task.event_name in _PREFILLED_EVENTS
         or _revises_cross_check_plan(ledger, task)
     ):

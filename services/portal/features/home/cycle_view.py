@@ -24,6 +24,7 @@ from services.portal.features.year.step_tasks import task_for_step, with_due_ste
 from services.reporting.progress import OUTSTANDING, REMINDER_PERIOD
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.officers.seat_sentences import Vacancy, vacancies
 from services.reporting.projections.recording.records import (
     find_recorders_for_unit,
     read_paper_records,
@@ -51,6 +52,7 @@ from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Role
 from thidua.contracts.recording import RecordingEnded
 from thidua.deciding._officers import ActingOfficers
+from thidua.deciding._seats import Seat
 from thidua.deciding.duties import YEARS, subjects_of
 from thidua.deciding.registry import cycle_date_range
 
@@ -215,8 +217,7 @@ class CycleView:
     @cached_property
     def is_officer(self) -> bool:
         """Whether the user is an officer of the cluster in this year."""
-        seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
-        holders = {seat.holder for seat in seats}
+        holders = {seat.holder for seat in self.seats}
         return not self.is_authority and (
             any(task.event_name in _OFFICER_EVENTS for task in self.tasks)
             or (not self.is_running and self.request.code in holders)
@@ -225,17 +226,34 @@ class CycleView:
     @property
     def is_only_acting(self) -> bool:
         """Whether the user acts in an office for which this year has not named it, as last year's chair does until the election."""
-        seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
         code = self.request.code
-        offices = {seat.office for seat in seats if seat.holder == code}
+        offices = {seat.office for seat in self.seats if seat.holder == code}
         return not offices or (self.officers.chair == code and "chair" not in offices)
+
+    @cached_property
+    def seats(self) -> list[Seat]:
+        """The standing of the year's seats."""
+        return self.request.ledger.seats(self.cycle, local_day(self.request.now))
+
+    @property
+    def vacancies(self) -> list[Vacancy]:
+        return vacancies(self.seats)
+
+    def appointment_path(self, seat: Seat) -> str | None:
+        """Return where the user can appoint a unit to a seat, below its desk."""
+        for task in self.tasks:
+            data = task.offer.data
+            if isinstance(data, b.OfficerCarriedOver) and data.office == seat.office:
+                return task_path(self.request.ledger, task)
+        return None
 
     @property
     def former_officers_that_record(self) -> list[tuple[str, Task]]:
         """Each unit whose term was ended and that may still record for others, with the authority's task that ends this."""
-        seats = self.request.ledger.seats(self.cycle, local_day(self.request.now))
-        former = {term.unit for seat in seats for term in seat.terms if term.ended_as == "ended"}
-        former -= {seat.holder for seat in seats}
+        former = {
+            term.unit for seat in self.seats for term in seat.terms if term.ended_as == "ended"
+        }
+        former -= {seat.holder for seat in self.seats}
         return [
             (task.offer.data.recorder, task)
             for task in (self.tasks if former and self.is_authority else ())

@@ -128,15 +128,15 @@ def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> 
 def read_seat_facts(read: ReadSnapshot, cycle: str) -> tuple[Registry, Frame, Frame]:
     """Return what the standing of a year's seats follows from: the registry, that year and the one before."""
     registry, frame, before = _read_years(read, cycle)
-    rows = read.rows(undone_namings, cycle=cycle)
-    undone = tuple((row["office"], row["unit"], row["hash"]) for row in rows)
     rulebook = find_rulebook(read, cycle)
-    frame = replace(frame, undone=undone, rulebook=rulebook.rules if rulebook else None)
+    frame = replace(frame, rulebook=rulebook.rules if rulebook else None)
     return registry, frame, before
 
 
 def _read_years(read: ReadSnapshot, cycle: str) -> tuple[Registry, Frame, Frame]:
-    frame = read_officers_as_cycle_state(read, cycle)
+    rows = read.rows(undone_namings, cycle=cycle)
+    undone = tuple((row["office"], row["unit"], row["hash"]) for row in rows)
+    frame = replace(read_officers_as_cycle_state(read, cycle), undone=undone)
     registry = read_registry(read, cycle)
     if regulation := cycle_regulation(read, cycle):
         registry = replace(registry, regulations={frame.year: regulation})

@@ -2,12 +2,30 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, assert_never
+from typing import TYPE_CHECKING, NamedTuple, assert_never
 
 from thidua._language import Bilingual
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from thidua.deciding._seats import Seat
+
+
+class Vacancy(NamedTuple):
+    """A vacated seat, with the words for its cause and for its next step."""
+
+    seat: Seat
+    cause: Bilingual
+    duty: Bilingual | None
+
+
+def vacancies(seats: Iterable[Seat]) -> list[Vacancy]:
+    return [
+        Vacancy(seat, cause, describe_duty(seat))
+        for seat in seats
+        if (cause := describe_cause(seat))
+    ]
 
 
 def describe_cause(seat: Seat) -> Bilingual | None:

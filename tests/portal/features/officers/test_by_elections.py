@@ -1,0 +1,271 @@
+"""Meetings, mail, papers and the Rules tab while a seat changes hands. AA is chair, and BB its deputy."""
+
+from datetime import date, datetime, timedelta
+
+import pytest
+import time_machine
+
+from services.tools.scenarios.sandbox import JUDGES
+from tests.portal.features.conference import hall
+from tests.portal.features.officers.vacancies import NAMED_ON, UNITS, Year, morning
+from tests.portal.features.workspace.office import CYCLE, day, scores
+from tests.portal.support.open_desk import AUTHORITY
+from tests.support.clock import LAST_YEAR, real_now
+from thidua.audit.rejudging import Rejudging
+from thidua.clock import LOCAL
+from thidua.contracts import SERVICES
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
+from thidua.contracts.recording import RecordingGranted
+from thidua.log.entry import read_entry
+
+JUNE = date(LAST_YEAR, 6, 10)
+CHANGE = {
+    "lanh-dao/0": "CC",
+    "lanh-dao/0/vi-sao": "thay-doi",
+    "lanh-dao/0/tu-ngay": day("10/6"),
+    "lanh-dao/0/quyet-dinh": "70/QĐ",
+    "lanh-dao/0/ly-do": "Đơn vị xin thôi",
+}
+
+
+@pytest.fixture
+async def year(tmp_path, request):
+    with time_machine.travel(morning(NAMED_ON)) as clock:
+        year = await Year(tmp_path, clock, **getattr(request, "param", {})).set_up()
+        year.wait((JUNE - year.today).days)
+        yield year
+        year.mail.close()
+
+
+def at_eight(day):
+    return datetime(day.year, day.month, day.day, 8, tzinfo=LOCAL)
+
+
+def meet(year, name="hop", by="BB"):
+    year.send(
+        b.ConferenceConvened(conference=name, starts=at_eight(year.today), place="Trụ sở"), by
+    )
+    year.send(b.ConferenceOpened(conference=name), by)
+    year.send(b.AttendanceRecorded(conference=name, present=UNITS), by)
+
+
+def vote(year, winner, for_year=LAST_YEAR, conference="hop", voters=UNITS):
+    opened = b.BallotOpened(
+        ballot="bau",
+        conference=conference,
+        about="chair",
+        mode="roll-call",
+        nominees=(winner,),
+        for_year=for_year,
+        closes=real_now() + timedelta(hours=1),
+    )
+    year.send(opened, "BB")
+    mails = year.mails()
+    for unit in voters:
+        year.send(b.VoteCast(ballot="bau", marks={winner: "yes"}), unit)
+    year.wait(1)
+    return mails
+
+
+async def rank(year):
+    year.wait((date(LAST_YEAR, 11, 25) - year.today).days)
+    points = scores(**{unit: (50 + place, 30) for place, unit in enumerate(UNITS)})
+    await year.authority.sign(points | {"diem/ngay-chot": day("20/11")})
+
+
+async def milestones(year):
+    return {one["milestone"] for one in await year.authority.api("milestones")}
+
+
+async def test_a_by_election_neither_ends_nor_replaces_the_year_end_conference(year):
+    year.end_term("chair", "AA")
+    meet(year)
+    assert f"Bầu Cụm trưởng {LAST_YEAR} Bế mạc" in await hall.part(year.offices["BB"], "programme")
+    assert "Mở năm sau" not in await year.text(f"/ban-lam-viec/{AUTHORITY}")
+    vote(year, "CC")
+    year.send(b.ConferenceClosed(conference="hop"), "BB")
+    await rank(year)
+
+    assert not {"conference-opened", "conference-closed"} & await milestones(year)
+    assert await year.task("CC", "hoi-nghi/ngay")
+    assert await year.task("CC", "ranking-approved") is None
+    assert "hoi-nghi/ngay" not in await year.offices["CC"].values("hoi-nghi")
+    meet(year, "tong-ket", "CC")
+    assert "conference-opened" in await milestones(year)
+    assert "Tán thành" not in await hall.part(year.offices["DD"], "live")
+
+
+@pytest.mark.parametrize("act", ["accepts scores", "elects for next year"])
+async def test_a_meeting_that_was_convened_for_a_vacancy_can_become_the_year_end_conference(
+    year, act
+):
+    year.end_term("chair", "AA")
+    meet(year)
+    assert "conference-opened" not in await milestones(year)
+
+    if act == "accepts scores":
+        await rank(year)
+        assert "Thông qua xếp hạng" in await hall.part(year.offices["BB"], "programme")
+        year.send(b.ScoresAccepted(conference="hop", ranking=1), "BB")
+    else:
+        vote(year, "CC", LAST_YEAR + 1)
+
+    assert "conference-opened" in await milestones(year)
+
+
+async def test_after_the_year_end_conference_a_seat_must_be_filled_only_if_nobody_acts(year):
+    await rank(year)
+    meet(year, by="AA")
+    year.send(b.ScoresAccepted(conference="hop", ranking=1), "AA")
+    year.send(b.ConferenceClosed(conference="hop"), "AA")
+
+    year.end_term("chair", "AA")
+    assert await year.task("BB", "ballot-opened") is None
+    assert "Đang khuyết" not in year.mails()["BB"]
+
+    year.end_term("deputy", "BB")
+    assert await year.task(AUTHORITY, "#lanh-dao/0")
+    assert "Đang khuyết Cụm trưởng" in year.mails()[AUTHORITY]
+
+
+async def test_the_conference_tab_records_a_by_election_for_this_year(year):
+    year.end_term("chair", "AA")
+    year.wait(5)
+    draft = {"hoi-nghi/ngay": day("12/6"), "hoi-nghi/dia-diem": "Trụ sở"}
+    assert f"Bầu Cụm trưởng {LAST_YEAR}" in await year.offices["BB"].tab("hoi-nghi", draft)
+
+    await year.offices["BB"].sign(draft | {"phieu/chair/0/co/CC": "7"})
+
+    assert (await year.authority.api("officers"))["chair"]["unit"] == "CC"
+    assert "conference-closed" not in await milestones(year)
+
+
+async def test_an_adjourned_meeting_is_due_and_announced_on_its_new_date(year):
+    year.end_term("chair", "AA")
+    meet(year)
+    resumes = at_eight(date(LAST_YEAR, 6, 17))
+    year.send(b.ConferenceAdjourned(conference="hop", reason="Thiếu đơn vị", resumes=resumes), "BB")
+    year.wait(2)
+
+    assert day("17/06") in year.mails()["DD"]
+    for path in ("/ban-lam-viec/DD", f"/nam/{CYCLE}/hoi-nghi"):
+        assert day("17/06") in await year.text(path)
+    assert "ngày 17 tháng 6" in await year.text(f"/nam/{CYCLE}/van-ban/giay-moi/hop")
+    tasks = (await year.authority.client.get("/v1/units/BB/tasks")).json()["data"]
+    assert [one["overdue"] for one in tasks if one["event"] == "conference-opened"] == [False]
+
+
+async def test_an_invitation_keeps_the_signer_of_the_day_of_its_convening(year):
+    starts = at_eight(date(LAST_YEAR, 6, 30))
+    year.send(b.ConferenceConvened(conference="hop", starts=starts, place="Trụ sở"), "AA")
+    year.wait(5)
+    await year.authority.sign(CHANGE | {"lanh-dao/0/tu-ngay": day("15/6")})
+
+    invitation = await year.text(f"/nam/{CYCLE}/van-ban/giay-moi/hop")
+
+    assert "đơn vị aa" in invitation.lower().partition("tm. cụm thi đua")[2][:80]
+
+
+async def test_a_paper_of_a_day_on_which_nobody_acted_does_not_name_the_successor(year):
+    starts = at_eight(date(LAST_YEAR, 6, 30))
+    year.send(b.ConferenceConvened(conference="hop", starts=starts, place="Trụ sở"), "AA")
+    year.end_term("chair", "AA")
+    year.end_term("deputy", "BB")
+    year.wait(5)
+    await year.authority.sign({"lanh-dao/0": "CC"})
+
+    assert "đơn vị cc" not in (await year.text(f"/nam/{CYCLE}/van-ban/giay-moi/hop")).lower()
+
+
+async def test_a_ballot_is_mailed_with_its_form_and_its_end_and_so_is_its_failure(year):
+    year.end_term("chair", "AA")
+    assert "Đang khuyết" in year.mails()["BB"]
+    year.wait(1)
+    assert "BB" not in year.mails()
+
+    invitation = vote(year, "CC", conference=None, voters=UNITS[:2])["DD"]
+
+    assert "Hạn bỏ phiếu: 10 giờ 00 ngày 10/06" in invitation
+    assert f"/DD/den-viec/{CYCLE}/vote-cast" in invitation
+    mails = year.mails()
+    assert "Không đủ túc số" in mails["DD"]
+    assert "Đang khuyết" in mails["BB"]
+    assert await year.task("BB", "ballot-opened")
+
+
+async def test_typing_over_an_officer_asks_whether_it_was_a_mistake(year):
+    assert "vì sao không còn là Đơn vị AA" in await year.authority.obstacles({"lanh-dao/0": "CC"})
+
+    sent = await year.authority.sign({"lanh-dao/0": "CC", "lanh-dao/0/vi-sao": "ghi-nham"})
+
+    assert sent == ["ballot-event-withdrawn", "officer-carried-over"]
+    assert (await year.authority.api("officers"))["chair"]["on"] == str(NAMED_ON)
+    assert "ghi tên Đơn vị CC là Cụm trưởng" in await year.text(f"/nam/{CYCLE}")
+
+
+async def test_a_mistake_cannot_promote_the_deputy_in_january(year):
+    draft = {"lanh-dao/0": "BB", "lanh-dao/0/vi-sao": "ghi-nham"}
+
+    assert "đang là Cụm phó" in await year.authority.obstacles(draft)
+
+
+@pytest.mark.parametrize(
+    ("answer", "recorders"), [({}, []), ({"lanh-dao/thoi-nhap-thay": ""}, ["AA"])]
+)
+async def test_a_change_ends_the_term_and_offers_to_end_the_grant(year, answer, recorders):
+    year.send(RecordingGranted(recorder="AA", units=UNITS))
+
+    sent = await year.authority.sign(CHANGE | answer)
+
+    assert sent[-2:] == ["officer-term-ended", "officer-carried-over"]
+    assert [x for x in year.desk.ledger.frame(CYCLE).recording.recorders if x in UNITS] == recorders
+    assert f"cử Đơn vị CC làm Cụm trưởng từ ngày {day('10/06')}" in await year.text(f"/nam/{CYCLE}")
+    progress = await year.text(f"/ban-lam-viec/{AUTHORITY}/dieu-hanh/{CYCLE}")
+    assert ("Chấm dứt quyền nhập thay" in progress) == bool(recorders)
+
+
+async def test_one_draft_ends_the_chairs_term_promotes_the_deputy_and_names_another(year):
+    await year.authority.sign(CHANGE | {"lanh-dao/0": "BB", "lanh-dao/1": "CC"})
+
+    history = (await year.authority.api("officers"))["history"]
+    assert [(one["office"], one["unit"], one["status"], one["on"]) for one in history] == [
+        ("chair", "AA", "carried-over", str(NAMED_ON)),
+        ("deputy", "BB", "carried-over", str(NAMED_ON)),
+        ("chair", "AA", "ended", str(JUNE)),
+        ("deputy", "BB", "ended", str(JUNE)),
+        ("chair", "BB", "appointment", str(JUNE)),
+        ("deputy", "CC", "appointment", str(JUNE)),
+    ]
+
+
+@pytest.mark.parametrize("sent", [1, 2])
+async def test_an_interrupted_change_resumes(year, sent):
+    events, draft = await year.authority.plan(CHANGE | {"lanh-dao/0": "BB", "lanh-dao/1": "CC"})
+    year.authority.send(events[:sent])
+
+    rest, _ = await year.authority.plan(draft)
+
+    assert [one["data"] for one in rest] == [one["data"] for one in events[sent:]]
+
+
+@pytest.mark.parametrize("year", [{"judge_version": 10}], indirect=True)
+async def test_a_log_that_activates_version_11_during_a_vacancy_verifies(year):
+    promotion = b.OfficerCarriedOver(office="chair", unit="BB", elected_on=JUNE, basis="QĐ 71")
+    year.end_term("chair", "AA")
+    assert await year.task("BB", "ballot-opened")
+    with pytest.raises(AssertionError, match="OVERLAP"):
+        year.send(promotion)
+
+    for service in SERVICES:
+        year.send(u.JudgeActivatedV2(service=service, version=11, at_once=True), subject=AUTHORITY)
+    vote(year, "BB", conference=None)
+    year.send(
+        b.OfficerRecognised(office="chair", unit="BB", decision="72/QĐ", decided_on=year.today)
+    )
+    await year.authority.sign({"lanh-dao/1": "CC", "lanh-dao/1/quyet-dinh": "73/QĐ"})
+
+    entries = [read_entry(position, raw) for position, raw in enumerate(year.desk.door.raw, 1)]
+    rejudged = Rejudging(JUDGES, origin=year.desk.founding.origin).run(entries)
+    assert set(rejudged.versions) == {10, 11}
+    assert year.desk.ledger.officers(CYCLE, year.today).units == ("BB", "CC")
