@@ -119,7 +119,7 @@ async def test_a_rotating_chair_is_named_and_invited_in_the_same_batch(tmp_path)
     events = await hand_over(former, GRANT | role | {"lanh-dao/0": "BB"})
     assert {"officer-carried-over", "recording-granted", "invitation-issued"} <= set(events)
     desk = await read(former, "BB")
-    assert "Đơn vị BB được cử làm Cụm trưởng" in desk
+    assert "Đơn vị BB được ghi tên là Cụm trưởng" in desk
     assert "Đơn vị BB mở giấy mời" in desk
     role["giay-moi"] = invitation().model_dump_json()
     assert await hand_over(former, role) == [

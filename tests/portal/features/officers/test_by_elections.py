@@ -186,7 +186,7 @@ async def test_a_ballot_is_mailed_with_its_form_and_its_end_and_so_is_its_failur
 
     invitation = vote(year, "CC", conference=None, voters=UNITS[:2])["DD"]
 
-    assert "Hạn bỏ phiếu: 10 giờ 00 ngày 10/06" in invitation
+    assert "Hạn bỏ phiếu: 10 giờ 00 ngày 11/06" in invitation
     assert f"/DD/den-viec/{CYCLE}/vote-cast" in invitation
     mails = year.mails()
     assert "Không đủ túc số" in mails["DD"]

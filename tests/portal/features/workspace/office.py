@@ -29,6 +29,11 @@ def day(text, year=LAST_YEAR):
     return f"{text}/{year}"
 
 
+def mistyped(*seats):
+    """Return the answers that the former holders of these seats were entered by mistake."""
+    return {f"lanh-dao/{seat}/vi-sao": "ghi-nham" for seat in seats}
+
+
 def scoring_table(*criteria, **more):
     """Return the JSON of an imported scoring table, from (code, maximum) pairs with optional further fields."""
     lines = [

@@ -20,6 +20,7 @@ from tests.portal.features.workspace.office import (
     LAST_YEAR,
     SET_UP,
     UNITS,
+    mistyped,
     new_cluster,
     scoring_table,
 )
@@ -151,6 +152,7 @@ async def test_the_plan_from_one_version_of_a_year_to_another_gives_the_models_r
     await assert_ranked_as_the_model(office, first)
 
     draft = {key: Change(text, before[key]) for key, text in after.items() if text != before[key]}
+    draft |= mistyped(*(seat for seat in (0, 1) if f"lanh-dao/{seat}" in draft))
     events, draft = await office.plan(draft)
     # Half of the batches are interrupted after every event, and each resumes from the stored draft.
     for _ in range(3 * len(events)):

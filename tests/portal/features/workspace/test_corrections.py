@@ -15,6 +15,7 @@ from tests.portal.features.workspace.office import (
     THIS_YEAR,
     Office,
     day,
+    mistyped,
     new_cluster,
     scores,
     text_of,
@@ -239,7 +240,7 @@ async def test_the_notice_asks_only_for_the_steps_that_remain(office):
     [
         ({"cum-cham/DD/1": "41", "hoi-nghi/thong-qua": "yes"}, False),
         ({"cum-cham/CC/1": "60", "hoi-nghi/thong-qua": "yes"}, True),
-        ({"lanh-dao/0": "DD"}, True),
+        ({"lanh-dao/0": "DD"} | mistyped(0), True),
         ({"hoi-nghi/dia-diem": "Nhà khách"}, False),
     ],
 )

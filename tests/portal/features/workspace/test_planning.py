@@ -17,6 +17,7 @@ from tests.portal.features.workspace.office import (
     THIS_YEAR,
     UNITS,
     day,
+    mistyped,
     new_cluster,
     scores,
     scoring_table,
@@ -137,7 +138,7 @@ async def test_a_members_last_day_is_corrected_and_the_ranking_follows(ranked):
 
 
 async def test_two_officers_swap_and_the_former_chairs_records_can_still_be_corrected(ranked):
-    await ranked.sign({"lanh-dao/0": "BB", "lanh-dao/1": "AA"})
+    await ranked.sign({"lanh-dao/0": "BB", "lanh-dao/1": "AA"} | mistyped(0, 1))
     officers = await ranked.api("officers")
     assert (officers["chair"]["unit"], officers["deputy"]["unit"]) == ("BB", "AA")
     await ranked.sign(scores(AA=(60, 40)))

@@ -11,6 +11,7 @@ from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
     day,
+    mistyped,
     new_cluster,
     scores,
 )
@@ -35,7 +36,7 @@ async def test_documents_show_a_correction_but_not_the_reopening_that_it_needed(
     await office.sign(scores(DD=(60, 40)))
     await office.sign({"hoi-nghi/thong-qua": "yes"})
     send(office, CYCLE, u.CycleClosed(reason="Hết năm"))
-    await office.sign({"lanh-dao/1": "CC"})
+    await office.sign({"lanh-dao/1": "CC"} | mistyped(1))
 
     minutes = await paper(office, "bien-ban-hoi-nghi/hoi-nghi-1")
     assert "2 Đơn vị CC 96,0" in minutes

@@ -22,6 +22,7 @@ from tests.portal.features.workspace.office import (
     LAST_YEAR,
     Office,
     cluster_events,
+    mistyped,
     new_cluster,
 )
 from tests.portal.support.open_desk import AUTHORITY
@@ -49,6 +50,7 @@ _REPLACES = "Bảng này thay cho"
 _PLEDGE_AND_REPORTS = ("dang-ky/", "ky-giao-uoc/", "giao-uoc/", "chi-tieu/", "chuc-vu-ky/", "bao-cao/", "ket-qua/", "ngay-ket-qua/")  # fmt: skip
 _NO_HISTORY = BallotArchiveCache(lambda: 0, lambda *_: iter(()))
 """Without an archive, the minutes do not point to their corrections."""
+_MISTYPED = mistyped(0, 1, 2)
 _SOURCE_FILE = finished.file("ee")
 
 
@@ -115,6 +117,8 @@ class Cluster:
     def sign(self, office, draft, stop_after=None):
         """Sign a draft. With *stop_after*, the batch is interrupted after that share of its events, and resumed."""
         planned, answer = self.plan(office, draft)
+        if asked := {key: text for key, text in _MISTYPED.items() if key in planned.year.cells}:
+            planned, answer = self.plan(office, draft | asked)
         if answer["events"] is None:
             raise RefusedError(planned)
         events = answer["events"]
