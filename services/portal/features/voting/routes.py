@@ -12,9 +12,9 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.leadership import leadership_context
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.features.officers.page_data import leadership_context
 from services.portal.features.voting.counting_minutes import (
     CountingMinutes,
     build_counting_minutes,

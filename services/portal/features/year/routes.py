@@ -12,10 +12,10 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
+from services.portal.core.rendering.leadership import leadership_context
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.dossiers.routes import missing_documents_by_unit
-from services.portal.features.officers.page_data import leadership_context
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.reporting.progress import Board
 from services.reporting.projections.awards.award_queries import read_awards
