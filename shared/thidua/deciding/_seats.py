@@ -171,13 +171,15 @@ def _seat_for(
     if len(seats) == 1:
         return seats[0]
     members = members_since(registry, frame, naming.day or date.min)
+    ever = members_since(registry, frame, date.min)
     staying = members_since(registry, frame, date.max)
 
     def order(terms: list[Term]) -> tuple[bool, ...]:
         if not terms:
             return True, True, False, False
         last = terms[-1]
-        is_held = last.end is None and last.unit in members
+        # A unit whose membership was withdrawn left on no day, so it held its seat beside the others.
+        is_held = last.end is None and (last.unit in members or last.unit not in ever)
         return last.unit != naming.unit, is_held, True, last.unit in staying
 
     return min(seats, key=order)

@@ -618,19 +618,16 @@ def _previous_role_holders(
 
 
 def _is_refilling_chair(registry: Registry, frame: Frame, version: int) -> bool:
-    """Return whether the year's latest chair was named after another had left office during the year."""
+    """Return whether a chair was named during the year, after another had left office. A refused unit never took office."""
     if version < DEPUTY_ACTS_UNTIL_RECOGNITION_SINCE:
         return False
     steps = [step for office, step in frame.appointments if office == "chair"]
-    last_steps = [step for step, following in pairwise(steps) if following._is_naming]
-    if not last_steps:
-        return False
-    first, _ = cycle_date_range(registry, frame)
-    members = members_since(registry, frame, first)
-    return any(
-        step.ended_on >= first if step.ended_on else step.is_in_office and step.unit in members
-        for step in last_steps
-    )
+    days = [
+        following.day
+        for step, following in pairwise(steps)
+        if following._is_naming and following.day and step.status != "refused"
+    ]
+    return bool(days) and max(days) >= cycle_date_range(registry, frame)[0]
 
 
 def acting_chair(

@@ -26,8 +26,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.search]
 
 DAY = timedelta(days=1)
 DEPARTURES = (u.MembershipEnded, *get_args(Restructuring))
-WAYS = (*get_args(OfficerDecision), b.OfficerElectionAnnulled, *DEPARTURES)
-"""A recognition empties the seat of a deputy that becomes chair, and an appointment does by its withdrawal."""
+WAYS = (*get_args(OfficerDecision), b.OfficerElectionAnnulled, u.MembershipStarted, *DEPARTURES)
+"""A recognition empties the seat of a deputy that becomes chair, and an appointment or a membership does by its withdrawal."""
 CASES = [
     case
     for case in product(WAYS, get_args(b.Office), (1, 2))
@@ -99,6 +99,13 @@ class Run:
             self.known_from = date.max
             self.wait()
             year.withdraw(way(office=office, unit=tenure.unit, elected_on=NAMED_ON, basis="QĐ"))
+            self.script.tenures.remove(tenure)
+        elif way is u.MembershipStarted:
+            self.wait()
+            item = {"cluster": "K1", "unit": tenure.unit}
+            withdrawal = u.RegistryEventWithdrawn(event=way.word(), item=item, reason="Nhập nhầm")
+            year.send(withdrawal, subject=AUTHORITY)
+            self.members.remove(tenure.unit)
             self.script.tenures.remove(tenure)
         elif way is b.OfficerRecognised:
             await self.end_term(self.holders("chair")[0])
