@@ -108,7 +108,7 @@ ITEMS = [
     (without_officers, MINISTRY, CARRIED, {"basis": "QĐ 3"}),
     (ELECTED, MINISTRY, b.OfficerRecognised(decision="QĐ 4", **OFFICER), {"decision": "QĐ 5"}),
     (ELECTED, MINISTRY, b.RecognitionRefused(reason="Khai sai", **OFFICER), {"reason": "Lý do khác"}),
-    (ELECTED, MINISTRY, b.OfficerTermEnded(office="chair", unit="LCH", ended_on=date(2020, 3, 18), decision="QĐ 6", reason="Xin thôi"), {"decision": "QĐ 7"}),
+    (ELECTED, MINISTRY, b.OfficerTermEnded(office="chair", unit="LCH", ended_on=date(2020, 11, 21), decision="QĐ 6", reason="Xin thôi"), {"decision": "QĐ 7"}),
     (conf.ranked, CHAIR, b.ConferenceConvened(conference="hop", starts=local(MORNING), place="Sa Pa"), {"place": "Lai Châu"}),
     (conf.convened, CHAIR, b.ConferenceOpened(conference=CONFERENCE), None),
     (meeting(), CHAIR, b.ConferenceAdjourned(conference=CONFERENCE, reason="Mất điện"), {"reason": "Mưa bão"}),
