@@ -13,6 +13,7 @@ from services.notifications.letters import HEADINGS, Item
 from services.notifications.rules import linked_action, task_link
 from services.notifications.store import get_variable, set_variable
 from services.reporting.projections.conference.standing import is_meeting_awaited
+from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.seat_sentences import describe_cause, describe_duty
 from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.registry.members import read_year_dates
@@ -42,7 +43,8 @@ def take_new_requests(
     """Return the recipient, key and line of each request that has not been mailed, and note it as mailed."""
     asked = get_variable(connection, _ASKED) or {}
     earlier = asked.pop(cycle, [])
-    requests = list(_requests(read, cycle, today))
+    # This machine's clock may be behind the log's, and would hide its latest steps.
+    requests = list(_requests(read, cycle, max(today, snapshot_day(read))))
     keys = [key for _, key, _ in requests]
     if keys != earlier:
         set_variable(connection, _ASKED, {**asked, cycle: keys} if keys else asked)

@@ -58,7 +58,7 @@ def vote(year, winner, for_year=LAST_YEAR, conference="hop", voters=UNITS):
         mode="roll-call",
         nominees=(winner,),
         for_year=for_year,
-        closes=real_now() + timedelta(hours=1),
+        closes=real_now().replace(microsecond=0) + timedelta(hours=1),
     )
     year.send(opened, "BB")
     mails = year.mails()
