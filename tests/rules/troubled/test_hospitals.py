@@ -44,9 +44,9 @@ async def test_filed_minutes_do_not_lose_an_exemption_to_a_later_ranking(site):
 async def test_the_members_are_told_to_elect_again_until_they_have(site, page):
     refused = await text(site, f"{YEARS}/2025{page}?as_of=2025-01-11")
 
-    assert "bầu lại Phó Trưởng khối" in refused
+    assert "Đang khuyết Phó Trưởng khối" in refused
     assert "cơ quan chủ trì giao" not in refused
-    assert "bầu lại" not in await text(site, f"{YEARS}/2025{page}")
+    assert "Đang khuyết" not in await text(site, f"{YEARS}/2025{page}")
 
 
 async def test_a_new_election_is_no_further_round_of_the_conference(site):
@@ -71,7 +71,7 @@ async def test_a_download_of_the_board_has_each_state_alone(site):
 @pytest.mark.parametrize(
     ("day", "next_day", "sentence"),
     [
-        ("2025-01-10", "2025-01-11", "Các đơn vị thành viên bầu lại Phó Trưởng khối"),
+        ("2025-01-10", "2025-01-11", "cần tổ chức bầu bổ sung"),
         ("2025-06-16", "2025-06-17", "Tiền thưởng mới là 7.020.000 đồng"),
     ],
 )
