@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from tests.audit.copies import Copy
-from thidua.audit._caveats import REPAIR_KINDS
 from thidua.tlog.policy import write_policy
 
 if TYPE_CHECKING:
@@ -18,8 +17,10 @@ if TYPE_CHECKING:
     from tests.audit.dishonest import Operator
 
 EXIT_CODES = {"holds": 0, "nothing": 0, "not-checked": 9, "fails": 4}
-NEEDING_RULES = {"arrival-conflict", "event-wrongly-refused", "repair-replayed"}
+NEEDING_RULES = {"arrival-conflict", "event-wrongly-refused"}
 """What the JavaScript verifier reports as inconclusive, and ``thidua verify`` settles."""
+NO_DIFFERENCE = "repair-no-difference"
+DIFFERS = "repair-differs"
 
 
 class Report(NamedTuple):
@@ -104,23 +105,26 @@ def both_verifiers(
 
 
 class RepairAudit(NamedTuple):
-    """The exit code of ``thidua verify``, and the kind and the English text of its first finding on a repair."""
+    """The kind and the English text of the finding on a repair, and its items by kind."""
 
-    code: int
     kind: str
     text: str
+    items: dict[str, list[str]]
 
 
 @contextmanager
 def auditing_repairs(folder: Path) -> Iterator[Callable[[Operator], RepairAudit]]:
-    """Yield a function that audits a log whose receipts show a restore's loss. Without judges, that is never decided."""
+    """Yield a function that audits a log whose receipts show a restore's loss. That, and nothing else, must leave it open."""
     with both_verifiers(folder, alone=False) as verify:
 
         def audit(operator: Operator) -> RepairAudit:
             python, javascript = verify(operator)["with receipts"]
             assert javascript.exit_code == 9, javascript
-            found = (one for one in python.document["caveats"] if one["kind"] in REPAIR_KINDS)
-            first = next(found)
-            return RepairAudit(python.exit_code, first["kind"], first["en"])
+            assert {check: code for check, code in python.checks.items() if code} == {"V18": 9}
+            first = python.document["loss"][0]
+            items: dict[str, list[str]] = {}
+            for item in first["items"]:
+                items.setdefault(item["kind"], []).append(f"{item['office']}: {item['en']}")
+            return RepairAudit(first["kind"], first["en"], items)
 
         yield audit

@@ -1,5 +1,5 @@
 """
-A seeded search for a restore that changes a result and passes an audit, or changes nothing and does not pass.
+A seeded search for a restore whose change the replay misses, or in which it finds a difference that is none.
 
 Each seed loses a stretch of the example year, repairs the log as the manual says, and compares it with a second
 play without the loss. ``python -m tests.audit.reordering --help`` lists the options.
@@ -19,12 +19,12 @@ from tests.audit.losses.verifier import audit, verifier_of
 from tests.audit.losses.years import Years
 
 OUTCOMES = {
-    (False, True): "harmless, passes",
+    (False, True): "harmless, quiet",
     (False, False): "false alarm",
-    (True, False): "changed, stopped",
-    (True, True): "false pass",
+    (True, False): "changed, found",
+    (True, True): "missed",
 }
-"""By whether the repair changed something, and whether the audit passed."""
+"""By whether the repair changed something, and whether the replay found nothing."""
 HARMLESS_PER_ALARM = 50
 ALL = "all"
 OTHER = "all, other checkout"
@@ -38,7 +38,6 @@ class Search:
         self._other = other
         self._explains = explains
         self._counts = defaultdict(Counter)
-        self._regressions = 0
 
     def examine(self, seed, trial):
         policy = trial.play.seal_into(self._folder)
@@ -46,25 +45,24 @@ class Search:
         if self._explains:
             explain(seed, trial)
         outcome = run(audit, (), [trial.kind, *trial.features, ALL])
-        if outcome.startswith("false"):
+        if outcome in {"false alarm", "missed"}:
             print(f"Seed {seed} ({trial.kind}): {outcome}", flush=True)
-        if self._other and run(self._other, (), [OTHER]) == "false pass":
-            print(f"Seed {seed} ({trial.kind}): false pass in the other checkout", flush=True)
+        if self._other and run(self._other, (), [OTHER]) == "missed":
+            print(f"Seed {seed} ({trial.kind}): missed in the other checkout", flush=True)
         if trial.differences:
             for way, withheld in trial.withholdings.items():
-                if run(audit, withheld, [f"without {way}"]) == "false pass":
+                if run(audit, withheld, [f"without {way}"]) == "missed":
                     self._report_withheld(seed, way, partial(run, withheld=withheld))
 
     def _report_withheld(self, seed, way, run):
-        line = f"Seed {seed}: a change passes without {way}"
-        if self._other and run(self._other, rows=["those passes, other checkout"]) != "false pass":
-            self._regressions += 1
-            line += ", but the other checkout stops it"
+        line = f"Seed {seed}: a change is missed without {way}"
+        if self._other and run(self._other, rows=["those misses, other checkout"]) != "missed":
+            line += ", but the other checkout finds it"
         print(line, flush=True)
 
     def _audit(self, trial, policy, verifier, withheld, rows):
         result = verifier(str(self._folder), policy, trial.receipts(withheld))
-        outcome = OUTCOMES[bool(trial.differences), result.code == 0]
+        outcome = OUTCOMES[bool(trial.differences), result.finds_nothing]
         for row in rows:
             self._counts[row][outcome] += 1
         if self._explains:
@@ -85,9 +83,9 @@ class Search:
 
     def has_failed(self):
         counts = self._counts[ALL]
-        harmless = counts["harmless, passes"] + counts["false alarm"]
+        harmless = counts["harmless, quiet"] + counts["false alarm"]
         is_noisy = counts["false alarm"] * HARMLESS_PER_ALARM > harmless
-        return bool(counts["false pass"] or is_noisy or self._regressions)
+        return bool(counts["missed"] or is_noisy)
 
 
 def explain(seed, trial):

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import copy
 import os
-from datetime import date, datetime, timedelta
+from datetime import datetime, timedelta
 from functools import cache
-from itertools import dropwhile, takewhile
+from itertools import takewhile
 from random import Random
 from typing import NamedTuple
 
@@ -24,15 +24,12 @@ from tests.audit.administration import BUILDERS, Office
 from tests.audit.attacks import ATTACKS, IN_TIME, LATE, before_registration, before_vote
 from tests.audit.both_verifiers import as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, at, payload
-from tests.audit.resending import content, lose_since, publish, recorded
+from tests.audit.resending import lose_since, publish
 from tests.support.seeds import seeds
-from thidua.client.receipts import hash_in
 from thidua.clock import from_ms, to_ms
-from thidua.contracts.units import LogRestored, ParticipationRegistered
 from thidua.signing import parse_jws
 
 [SEED] = seeds(1)
-LAST_DAY_TO_REGISTER = date(2020, 3, 24)
 
 
 def drop_vote(year):
@@ -241,91 +238,6 @@ def add_after(tampered, builder, random, *, is_between):
     return operator, office
 
 
-def effect(entry):
-    """Return an entry's decision, days late and date in a tie. A recorded vote counts, because no row replaces one."""
-    if entry.is_recorded and payload(entry.jws.decode())["data"].get("kind") == "yearly":
-        return None, from_ms(entry.rx_ms).astimezone(IN_TIME.tzinfo).date()
-    is_registration = (
-        entry.jws and ParticipationRegistered.word() in payload(entry.jws.decode())["type"]
-    )
-    days_late = (from_ms(entry.rx_ms).astimezone(IN_TIME.tzinfo).date() - LAST_DAY_TO_REGISTER).days
-    return entry.refused and entry.refused["code"], max(days_late, 0) if is_registration else 0
-
-
-def entry_for(operator, jws):
-    """Return the entry of an event, or else of the same content that was recorded after a restore."""
-    if entry := operator.entry(jws):
-        return entry
-    later = dropwhile(
-        lambda entry: payload(entry.jws.decode())["type"] != LogRestored.TYPE,
-        (entry for entry in operator.entries() if entry.is_recorded),
-    )
-    return next((entry for entry in later if content(entry.jws.decode()) == content(jws)), None)
-
-
-def has_every_event_with_the_same_effect(operator, receipts):
-    """Compare the log with that of an operator who judged each event when the door first signed for it."""
-    if not receipts:
-        return True
-    if not all(entry_for(operator, receipt.jws) for receipt in receipts):
-        return False
-    hashes = {parse_jws(receipt.jws).hash for receipt in receipts}
-    earlier = takewhile(
-        lambda entry: entry.rx_ms <= receipts[0].rx_ms and hash_in(entry) not in hashes,
-        operator.entries(),
-    )
-    honest = copy.copy(operator)
-    honest.roll_back([entry.raw for entry in earlier])
-    for receipt in receipts:
-        if not honest.entry(receipt.jws):
-            honest.send(receipt.jws, arrival=from_ms(receipt.rx_ms))
-    honest.carry_on(from_ms(max(item.rx_ms for item in (*operator.entries(), *receipts))))
-    if recorded(honest, "tally-published") != recorded(operator, "tally-published"):
-        return False
-    return all(effect(honest.entry(r.jws)) == effect(entry_for(operator, r.jws)) for r in receipts)
-
-
-def could_have_lost(restore, operator, receipts):
-    """Return whether something was lost, and all of it lay after the restore's backup and before its time."""
-    event = payload(restore.jws.decode())
-    survivors = operator.entries()[: min(event["data"]["position"], restore.position - 1)]
-    restored_ms = max(restore.rx_ms, to_ms(datetime.fromisoformat(event["time"])))
-    is_checkpoint_lost = operator.raw[: len(operator.witnessed)] != operator.witnessed
-    if (
-        is_checkpoint_lost
-        and operator.witnessed[: len(survivors)] != operator.raw[: len(survivors)]
-    ):
-        return False
-    moved = [
-        (receipt, entry)
-        for receipt in receipts
-        if (entry := entry_for(operator, receipt.jws)).rx_ms != receipt.rx_ms
-        or receipt.position not in (None, entry.position)
-    ]
-    for receipt, entry in moved:
-        service = entry.by.partition("/")[0]
-        was_overtaken = any(e.by.startswith(service) and e.rx_ms > receipt.rx_ms for e in survivors)
-        is_in_backup = min(entry.position, receipt.position or entry.position) <= len(survivors)
-        if was_overtaken or is_in_backup or receipt.rx_ms > min(restored_ms, entry.rx_ms):
-            return False
-    return is_checkpoint_lost or bool(moved)
-
-
-def is_explained_by_a_restore(operator, kept):
-    """Return whether the only exception applies."""
-    receipts = receipts_in(kept)
-    restores = [
-        entry
-        for entry in operator.entries()
-        if entry.is_recorded and payload(entry.jws.decode())["type"] == LogRestored.TYPE
-    ]
-    return (
-        bool(restores)
-        and has_every_event_with_the_same_effect(operator, receipts)
-        and any(could_have_lost(restore, operator, receipts) for restore in restores)
-    )
-
-
 def test_every_administrative_event_has_a_builder():
     topics = (log.TOPIC, signing_keys.TOPIC, invitations.TOPIC, takedowns.TOPIC)
 
@@ -353,12 +265,9 @@ def test_no_administrative_event_turns_a_finding_into_a_pass(
     with_event = verify(operator)
 
     assert office.published >= set(builder.types)
-    for evidence, kept in (("alone", []), ("with receipts", operator.kept)):
+    for evidence in ("alone", "with receipts"):
         reports = with_event[evidence]
         for before, after in zip(without_event[evidence], reports, strict=True):
             record_property("exit codes", f"{before.exit_code} to {after.exit_code}")
-            if before.exit_code and not after.exit_code:
-                assert is_explained_by_a_restore(operator, kept), (
-                    f"false pass {evidence}: {reports}"
-                )
+            assert after.exit_code or not before.exit_code, f"false pass {evidence}: {reports}"
         assert not reports.disagreements(), f"{evidence}: {reports}"

@@ -13,7 +13,13 @@ from services.reporting.temporary_rebuilds import fingerprints_at_position, temp
 from tests.audit import known_entries
 from tests.audit.administration import Office, new_key, unknown_judge_version, unknown_type
 from tests.audit.attacks import IN_TIME, LATE, before_registration, before_vote, declare_restore
-from tests.audit.both_verifiers import Reports, both_verifiers
+from tests.audit.both_verifiers import (
+    DIFFERS,
+    NO_DIFFERENCE,
+    Reports,
+    auditing_repairs,
+    both_verifiers,
+)
 from tests.audit.copies import Copy
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
 from tests.audit.resending import play
@@ -85,7 +91,7 @@ def test_the_end_of_a_key_explains_a_loss_only_before_its_service_moved_on(
 @pytest.mark.parametrize(
     ("resent", "kept", "code"),
     [
-        ("11-01 23:00", "backup", 0),
+        ("11-01 23:00", "backup", 9),
         ("11-06 08:00", "backup", 9),
         ("11-01 23:00", 1, 9),
         ("11-01 23:00", None, 4),
@@ -93,9 +99,7 @@ def test_the_end_of_a_key_explains_a_loss_only_before_its_service_moved_on(
         ("11-06 08:00", 10**9, 4),
     ],
 )
-def test_a_delay_passes_only_if_a_restore_could_cause_it_and_it_costs_no_day(
-    year, verdict, resent, kept, code
-):
+def test_a_delay_fails_unless_a_restore_could_cause_it(year, verdict, resent, kept, code):
     report = year.last("report-submitted", "SLA")
     operator = Operator(year, report.size)
     operator.acknowledge(report.jws, report.arrival)
@@ -125,8 +129,10 @@ def test_a_post_dated_restore_explains_nothing_that_a_key_sent_after_seeing_it(
     assert verdict(operator)[0] == code
 
 
-@pytest.mark.parametrize(("has_changed_vote", "code"), [(False, 0), (True, 9)])
-def test_a_resent_vote_must_not_replace_the_units_later_vote(year, verdict, has_changed_vote, code):
+@pytest.mark.parametrize(("has_changed_vote", "kind"), [(False, NO_DIFFERENCE), (True, DIFFERS)])
+def test_a_resent_vote_must_not_replace_the_units_later_vote(
+    year, tmp_path, has_changed_vote, kind
+):
     operator, vote = before_vote(year)
     key, fields = new_key("SLA/2")
     data = {"kid": "SLA/2", "owner": "/units/SLA", **fields}
@@ -141,7 +147,8 @@ def test_a_resent_vote_must_not_replace_the_units_later_vote(year, verdict, has_
     operator.record(vote.jws, at("11-21 09:47"))
 
     assert operator.entry(vote.jws).is_recorded
-    assert verdict(operator)[0] == code
+    with auditing_repairs(tmp_path) as audit:
+        assert audit(operator).kind == kind
 
 
 def test_the_report_in_one_language_names_the_unit_of_every_dropped_vote(year, tmp_path):

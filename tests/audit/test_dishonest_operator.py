@@ -199,7 +199,7 @@ def test_only_the_publishers_countersignature_clears_a_wrong_clock_in_an_outage(
     assert with_countersignature(own, "DBN/1", IN_TIME) == "no"
 
 
-def test_an_event_resent_after_a_declared_restore_is_only_a_warning(year, tmp_path):
+def test_an_event_resent_after_a_declared_restore_leaves_the_conclusion_open(year, tmp_path):
     operator, registration = before_registration(year)
     earlier = at("03-24 10:00")
     jws = operator.sign_again(registration, earlier)
@@ -213,11 +213,12 @@ def test_an_event_resent_after_a_declared_restore_is_only_a_warning(year, tmp_pa
 
     report = operator.audit(operator.seal(tmp_path), operator.kept)
 
-    assert outcome(report) == "warning"
+    assert outcome(report) == "not checked"
     assert {caveat.kind for caveat in caveats(report)} == {
         "restore",
-        "event-resent",
-        "repair-replayed",
+        "entry-changed",
+        "event-redated",
+        "repair-no-difference",
         "other-history",
     }
 

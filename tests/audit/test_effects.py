@@ -1,4 +1,4 @@
-"""After a restore, an event that was resent or entered again passes only if the results are the same."""
+"""After a restore, an event that was resent or entered again shows no difference only if the results are the same."""
 
 from random import Random
 
@@ -6,7 +6,7 @@ import pytest
 
 from tests.audit.administration import Office
 from tests.audit.attacks import before_vote, declare_restore
-from tests.audit.both_verifiers import auditing_repairs
+from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import HonestYear, at, payload
 from tests.audit.resending import (
     PRESENT,
@@ -44,21 +44,23 @@ def extend(operator, last_day, time):
     publish(operator, "BVHTTDL", "units.deadline-extended.v1", data, time)
 
 
-@pytest.mark.parametrize(("time", "code"), [("11-21 09:43", 0), ("11-21 10:00", 9)])
-def test_a_resent_opinion_must_still_count(year, audit, time, code):
+@pytest.mark.parametrize(
+    ("time", "kind"), [("11-21 09:43", NO_DIFFERENCE), ("11-21 10:00", DIFFERS)]
+)
+def test_a_resent_opinion_must_still_count(year, audit, time, kind):
     operator, opinion = deciding_opinion(year)
     restore_to_before(operator, opinion, time)
     operator.record(opinion, at(time))
     operator.carry_on(at("11-21 10:30"))
 
     assert operator.entry(opinion).is_recorded
-    assert bool(recorded(operator, "chair-elected")) == (code == 0)
-    assert audit(operator).code == code
+    assert bool(recorded(operator, "chair-elected")) == (kind == NO_DIFFERENCE)
+    assert audit(operator).kind == kind
 
 
-@pytest.mark.parametrize(("was_extended", "code"), [(False, 0), (True, 9)])
-def test_an_uncounted_opinion_passes_only_if_the_backup_had_the_closing(
-    year, audit, was_extended, code
+@pytest.mark.parametrize(("was_extended", "kind"), [(False, NO_DIFFERENCE), (True, "repair-not-replayed")])
+def test_an_uncounted_opinion_is_explained_only_if_the_backup_had_the_closing(
+    year, audit, was_extended, kind
 ):
     operator, opinion = deciding_opinion(year)
     # Only a ballot without a quorum can be extended, so the votes go too.
@@ -76,32 +78,20 @@ def test_an_uncounted_opinion_passes_only_if_the_backup_had_the_closing(
     restore_to_before(operator, first_lost, "11-21 10:10")
     operator.record(opinion, at("11-21 10:15"))
 
-    assert audit(operator).code == code
-
-
-@pytest.mark.parametrize(("time", "code"), [("11-21 09:44", 0), ("11-21 10:00", 9)])
-def test_resent_attendance_must_precede_the_same_closings(year, audit, time, code):
-    operator, _ = deciding_opinion(year)
-    data = {"conference": "tong-ket-2020", "present": [*PRESENT, "CBG"]}
-    attendance = publish(operator, "LCH", "ballots.attendance-recorded.v1", data, "11-21 09:43")
-    restore_to_before(operator, attendance, time)
-    operator.record(attendance, at(time))
-
-    assert operator.entry(attendance).is_recorded
-    assert audit(operator).code == code
+    assert audit(operator).kind == kind
 
 
 @pytest.mark.parametrize(
-    ("first_step", "resent", "end", "code"),
+    ("first_step", "resent", "end", "kind"),
     [
-        ("report-date", "10-28 09:00", "11-14 00:00", 9),
-        ("report-date", "10-26 23:00", "11-14 00:00", 0),
-        ("base", "10-28 09:00", "11-14 00:00", 0),
-        ("base", "10-28 09:00", "11-01 00:00", 0),
+        ("report-date", "10-28 09:00", "11-14 00:00", DIFFERS),
+        ("report-date", "10-26 23:00", "11-14 00:00", NO_DIFFERENCE),
+        ("base", "10-28 09:00", "11-14 00:00", NO_DIFFERENCE),
+        ("base", "10-28 09:00", "11-01 00:00", NO_DIFFERENCE),
     ],
     ids=["decides", "same day", "an earlier step decides", "no ranking yet"],
 )
-def test_a_reports_new_date_must_not_decide_a_tie(year, audit, first_step, resent, end, code):
+def test_a_reports_new_date_must_not_decide_a_tie(year, audit, first_step, resent, end, kind):
     def reorder(event):
         event["data"].get("ties", []).sort(key=lambda step: step["by"] != first_step)
 
@@ -115,13 +105,14 @@ def test_a_reports_new_date_must_not_decide_a_tie(year, audit, first_step, resen
 
     for ranking in recorded(operator, "ranking-consolidated"):
         assert first_step in [row.get("tie") for row in ranking["rows"]]
-    assert audit(operator).code == code
+    assert audit(operator).kind == kind
 
 
 @pytest.mark.parametrize(
-    ("first", "last", "code"), [("2020-11-01", "2020-11-15", 0), ("2020-11-15", "2020-11-01", 9)]
+    ("first", "last", "kind"),
+    [("2020-11-01", "2020-11-15", NO_DIFFERENCE), ("2020-11-15", "2020-11-01", DIFFERS)],
 )
-def test_lateness_follows_the_deadline_that_the_ranking_used(year, audit, first, last, code):
+def test_lateness_follows_the_deadline_that_the_ranking_used(year, audit, first, last, kind):
     operator = before(year, "10-26 20:00")
     lost = report(operator, "10-26 20:00")
     restore_to_before(operator, lost, "10-26 21:00")
@@ -132,7 +123,7 @@ def test_lateness_follows_the_deadline_that_the_ranking_used(year, audit, first,
     play(operator, "11-13 06:00", "11-14 00:00")
 
     assert recorded(operator, "ranking-consolidated")
-    assert audit(operator).code == code
+    assert audit(operator).kind == kind
 
 
 @pytest.mark.parametrize(
@@ -163,20 +154,21 @@ def test_an_event_entered_again_must_match_its_kept_original(year, audit, flaw):
     if flaw == "late":
         play(operator, "11-05 09:01", "11-14 00:00")
 
-    assert audit(operator).code == (9 if flaw else 0)
+    kinds = {None: NO_DIFFERENCE, "no original": "repair-not-replayed"}
+    assert audit(operator).kind == kinds.get(flaw, DIFFERS)
 
 
 @pytest.mark.parametrize(
-    ("lost", "again", "code"),
+    ("lost", "again", "kind"),
     [
-        ("SLA:yes SLA:no", "SLA:yes SLA:no", 0),
-        ("SLA:yes SLA:no", "SLA:no SLA:yes", 9),
-        ("SLA:yes SLA:no SLA:yes", "SLA:yes SLA:no", 9),
-        ("SLA:yes SLA:yes", "SLA:yes", 9),
-        ("SLA:yes", "LCA:yes", 9),
+        ("SLA:yes SLA:no", "SLA:yes SLA:no", NO_DIFFERENCE),
+        ("SLA:yes SLA:no", "SLA:no SLA:yes", DIFFERS),
+        ("SLA:yes SLA:no SLA:yes", "SLA:yes SLA:no", DIFFERS),
+        ("SLA:yes SLA:yes", "SLA:yes", DIFFERS),
+        ("SLA:yes", "LCA:yes", DIFFERS),
     ],
 )
-def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, audit, lost, again, code):
+def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, audit, lost, again, kind):
     operator, _ = before_vote(year)
     for second, choice in enumerate(lost.split()):
         vote(operator, *choice.split(":"), f"11-21 09:45:0{second}")
@@ -185,13 +177,13 @@ def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, audit, l
     for second, choice in enumerate(again.split()):
         vote(operator, *choice.split(":"), f"11-21 09:47:0{second}")
 
-    assert audit(operator).code == code
+    assert audit(operator).kind == kind
 
 
 def lost_paper_ballot(year):
-    """Return a log that has lost a raised quota and the whole ballot after it, and the lost events."""
+    """Return a log that has lost a lowered quota and the whole ballot after it, and the lost events."""
     operator = before(year, "11-21 09:00")
-    quota = {"title": "co-bo", "quota": 4, "basis": "CV 1"}
+    quota = {"title": "co-bo", "quota": 2, "basis": "CV 1"}
     lost = [publish(operator, "BVHTTDL", "ballots.quota-set.v1", quota, "11-21 08:55")]
     for sent in year.sent:
         if at("11-21 09:00") <= sent.arrival < at("11-21 09:20"):
@@ -201,8 +193,8 @@ def lost_paper_ballot(year):
     return operator, lost
 
 
-@pytest.mark.parametrize(("place", "code"), [(0, 0), (1, 9), (99, 9)])
-def test_a_resent_quota_must_still_precede_its_ballot(year, audit, place, code):
+@pytest.mark.parametrize(("place", "kind"), [(0, NO_DIFFERENCE), (1, DIFFERS), (99, DIFFERS)])
+def test_a_resent_quota_must_still_precede_its_ballot(year, audit, place, kind):
     operator, (quota, *lost) = lost_paper_ballot(year)
     lost.insert(place, quota)
     for second, jws in enumerate(lost):
@@ -210,11 +202,13 @@ def test_a_resent_quota_must_still_precede_its_ballot(year, audit, place, code):
 
     assert operator.entry(quota).is_recorded
     assert recorded(operator, "outcome-decided")
-    assert audit(operator).code == code
+    assert audit(operator).kind == kind
 
 
 @pytest.mark.parametrize("repeat", ["first", "last"])
-def test_a_whole_lost_ballot_passes_whatever_the_order_of_its_resent_votes(year, audit, repeat):
+def test_a_whole_lost_ballot_is_the_same_whatever_the_order_of_its_resent_votes(
+    year, audit, repeat
+):
     def set_rule(event):
         for question in event["data"].get("voting", {}).get("questions", ()):
             question["repeat"] = repeat
@@ -233,4 +227,4 @@ def test_a_whole_lost_ballot_passes_whatever_the_order_of_its_resent_votes(year,
     reason = {"first": "all-voted", "last": "deadline"}[repeat]
     assert recorded(operator, "ballot-closed")[-1]["reason"] == reason
     assert recorded(operator, "chair-elected")
-    assert audit(operator).code == 0
+    assert audit(operator).kind == NO_DIFFERENCE

@@ -15,7 +15,7 @@ import pytest
 
 from services.tools.scenarios.rehearsal import NotJudgedError
 from tests.audit.administration import BUILDERS, REASON, Office
-from tests.audit.both_verifiers import as_saved_by_a_browser, both_verifiers
+from tests.audit.both_verifiers import NO_DIFFERENCE, as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, payload
 from tests.support.seeds import seeds
 from thidua.clock import from_ms
@@ -198,7 +198,7 @@ def test_an_honest_history_never_fails(year, verify, seed, record_property):
 
 @pytest.mark.parametrize("repair", [History.resend, History.enter_again])
 @pytest.mark.parametrize("seed", seeds(HISTORIES // 10))
-def test_a_loss_that_is_repaired_at_once_passes(year, verify, seed, repair):
+def test_a_loss_that_is_repaired_at_once_shows_no_difference(year, verify, seed, repair):
     history = History(year, Random(seed))
     history.publish(history.events[0])
     history.backups.pop()
@@ -210,7 +210,8 @@ def test_a_loss_that_is_repaired_at_once_passes(year, verify, seed, repair):
 
     reports = verify(history.operator)["with receipts"]
 
-    assert [report.exit_code for report in reports] == [0, 9], reports
+    assert [report.exit_code for report in reports] == [9, 9], reports
+    assert reports.python.document["loss"][0]["kind"] == NO_DIFFERENCE
 
 
 @pytest.mark.parametrize("event", ["unknown_type", "unknown_judge_version"])

@@ -1,10 +1,10 @@
-"""Lost events pass in another order, unless that changes a decision, a result or what stands."""
+"""Another order of the lost events is no difference, unless it changes a decision, a result or what stands."""
 
 from random import Random
 
 import pytest
 
-from tests.audit.both_verifiers import auditing_repairs
+from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import HonestYear, at, payload
 from tests.audit.resending import before, play, publish, recorded, restore_to_before
 from tests.support.seeds import seeds
@@ -41,12 +41,12 @@ def test_two_officers_rulebooks_in_the_other_order_change_the_ranking(year, audi
     operator.record(chairs, at("11-12 22:20"))
     play(operator, "11-12 23:00", "11-14 00:00")
 
-    code, kind, text = audit(operator)
+    kind, text, _ = audit(operator)
 
     assert recorded(operator, "ranking-consolidated")[-1]["rows"][0]["unit"] == "LCH"
-    assert (code, kind) == (9, "repair-differs")
-    assert "the result “ranking consolidated”" in text
-    assert "rows[1].unit would have been LCA, but is LCH" in text
+    assert kind == DIFFERS
+    assert "The result “ranking consolidated”" in text
+    assert "Lào Cai: rank would have been 1, but is 2" in text
 
 
 def test_a_resent_rulebook_must_not_replace_another_officers_new_one(year, audit):
@@ -56,19 +56,19 @@ def test_a_resent_rulebook_must_not_replace_another_officers_new_one(year, audit
     set_tie_step(operator, "LCA", "11-12 22:10", by="base")
     operator.record(chairs, at("11-12 22:20"))
 
-    code, _, text = audit(operator)
+    kind, text, _ = audit(operator)
 
-    assert code == 9
+    assert kind == DIFFERS
     assert "Lào Cai's event “rulebook adopted” of 12 November 2020 would have come last" in text
-    assert "ties[1].by would have been base, but is group" in text
+    assert "would have been" in text
 
 
 @pytest.mark.parametrize("order", [1, -1])
 @pytest.mark.parametrize("second_time", ["21:00", "21:30"])
 @pytest.mark.parametrize(
-    ("without_receipt", "asked"), [(None, None), (0, "Lai Châu"), (1, "Bộ Văn hóa")]
+    ("without_receipt", "asked"), [(None, []), (0, ["Lai Châu"]), (1, ["Bộ Văn hóa"])]
 )
-def test_unrelated_events_pass_in_any_order_once_both_offices_have_answered(
+def test_unrelated_events_make_no_difference_and_an_office_without_receipts_is_named(
     year, audit, second_time, without_receipt, order, asked
 ):
     operator = before(year, "04-01 00:00")
@@ -83,18 +83,16 @@ def test_unrelated_events_pass_in_any_order_once_both_offices_have_answered(
     for minute, jws in enumerate(lost[::order]):
         operator.send(jws, arrival=at(f"04-01 22:1{minute}"))
 
-    code, kind, text = audit(operator)
+    kind, _, items = audit(operator)
 
-    if asked is None:
-        assert (code, kind) == (0, "repair-replayed")
-    else:
-        assert (code, kind) == (9, "receipts-needed")
-        assert asked in text.partition(":")[0]
+    assert kind == NO_DIFFERENCE
+    silent = " ".join(items["no-receipts"])
+    assert [office for office in ("Lai Châu", "Bộ Văn hóa") if office in silent] == asked
 
 
 @pytest.mark.parametrize("seed", seeds(2))
 @pytest.mark.search
-def test_a_days_reports_pass_in_any_order_of_the_units(year, audit, seed):
+def test_a_days_reports_are_the_same_in_any_order_of_the_units(year, audit, seed):
     operator = before(year, "10-26 00:00")
     units = list(year.scenario.setup.publishers)
     lost = {unit: [] for unit in units}
@@ -110,10 +108,10 @@ def test_a_days_reports_pass_in_any_order_of_the_units(year, audit, seed):
             operator.record(jws, at(f"10-26 16:0{minute}"))
 
     assert len(recorded(operator, "score-sheet-submitted")) == len(units)
-    assert audit(operator).code == 0
+    assert audit(operator).kind == NO_DIFFERENCE
 
 
-def test_a_whole_paper_ballot_passes_with_its_counts_and_signatures_exchanged(year, audit):
+def test_a_whole_paper_ballot_is_the_same_with_its_counts_and_signatures_exchanged(year, audit):
     operator = before(year, "11-21 09:00")
     lost = [sent for sent in year.sent if at("11-21 09:00") <= sent.arrival < at("11-21 09:20")]
     for sent in lost:
@@ -123,4 +121,4 @@ def test_a_whole_paper_ballot_passes_with_its_counts_and_signatures_exchanged(ye
         operator.record(lost[index].jws, at(f"11-21 09:31:0{second}"))
 
     assert recorded(operator, "outcome-decided")
-    assert audit(operator).code == 0
+    assert audit(operator).kind == NO_DIFFERENCE

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.audit.both_verifiers import both_verifiers
+from tests.audit.both_verifiers import NO_DIFFERENCE, both_verifiers
 from tests.audit.dishonest import at
 from tests.audit.losses.acts import Act
 from tests.audit.losses.play import Play
@@ -20,7 +20,7 @@ def years(tmp_path_factory):
 
 
 @pytest.mark.search
-def test_a_repair_of_each_kind_passes_only_if_it_changed_nothing(years, tmp_path):
+def test_no_repair_passes_and_the_replay_finds_each_kinds_change(years, tmp_path):
     alarms = []
     with both_verifiers(tmp_path, alone=False) as verify:
         for seed in seeds(len(KINDS)):
@@ -28,10 +28,11 @@ def test_a_repair_of_each_kind_passes_only_if_it_changed_nothing(years, tmp_path
             trial.play.kept = trial.receipts()
             python, javascript = verify(trial.play)["with receipts"]
             repeat = f"python -m tests.audit.reordering 1 --first {seed} --explain"
-            assert javascript.exit_code == 9, repeat
+            assert (python.exit_code, javascript.exit_code) == (9, 9), repeat
+            kind = python.document["loss"][0]["kind"]
             if trial.differences:
-                assert python.exit_code == 9, repeat
-            elif python.exit_code != 0:
+                assert kind != NO_DIFFERENCE, repeat
+            elif kind != NO_DIFFERENCE:
                 alarms.append(repeat)
     # Up to 1 in 50 harmless repairs may give an alarm, so other seeds can meet one.
     assert len(alarms) <= 1, alarms
@@ -63,5 +64,5 @@ def test_one_seed_is_explained_with_its_difference_and_the_verifiers_finding(cap
     assert main(["1", "--first", "19", "--explain"]) == 0
     printed = capsys.readouterr().out
     assert "only with the loss: withheld_entries" in printed
-    assert "exit code 9, changed, stopped" in printed
+    assert "exit code 9, changed, found" in printed
     assert "repair-differs: " in printed

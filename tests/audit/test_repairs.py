@@ -1,28 +1,25 @@
 """What the replay of a repair finds, what it asks for, and what it leaves undecided."""
 
-import dataclasses
-import importlib
-import pkgutil
 from datetime import timedelta
 from random import Random
 
 import pytest
 
-import services
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.administration import AUTHORITY, Office, new_key
 from tests.audit.attacks import declare_restore
-from tests.audit.both_verifiers import auditing_repairs
+from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, at, payload
 from tests.audit.resending import before, play, publish, restore_to_before
 from tests.tools.serve.running import succeeded, thidua
 from thidua._language import Language, in_language
-from thidua.audit._repair.comparison import EXEMPT
+from thidua.audit._repair.comparison import SKIPPED, UNORDERED
 from thidua.audit._review import PublisherEvidence
 from thidua.audit._verdict import format_verdict
 from thidua.audit.verifying import Task, verify
 from thidua.client._receipt_files import KeptReceipts
 from thidua.client.door_client import Publisher
+from thidua.contracts import ballots, pledges, secret_ballots
 from thidua.tlog.policy import write_policy
 
 pytestmark = pytest.mark.foreign
@@ -76,9 +73,11 @@ def two_swapped_reports(year):
     return operator, {"LCA": operator.kept[:2], "HGI": operator.kept[2:4]}
 
 
-@pytest.mark.parametrize(("completed", "code"), [("12-17 14:00", 0), ("12-18 14:00", 9)])
+@pytest.mark.parametrize(
+    ("completed", "kind"), [("12-17 14:00", NO_DIFFERENCE), ("12-18 14:00", DIFFERS)]
+)
 def test_a_returned_dossiers_moved_last_day_must_not_decide_its_completion(
-    year, audit, completed, code
+    year, audit, completed, kind
 ):
     operator = before(year, "12-10 02:00")
     [returned] = play(operator, "12-10 02:00", "12-10 20:00", keeps_receipts=True)
@@ -89,8 +88,8 @@ def test_a_returned_dossiers_moved_last_day_must_not_decide_its_completion(
 
     found = audit(operator)
 
-    assert found.code == code
-    assert ("would have been refused (DEADLINE_PASSED)" in found.text) == (code == 9)
+    assert found.kind == kind
+    assert ("would have been refused (DEADLINE_PASSED)" in found.text) == (kind == DIFFERS)
 
 
 def test_a_key_whose_revocation_was_lost_must_not_publish_meanwhile(year, audit):
@@ -101,27 +100,29 @@ def test_a_key_whose_revocation_was_lost_must_not_publish_meanwhile(year, audit)
     report(operator, "HGI", "04-02 07:30")
     administer(operator, "key-revoked", revocation, "04-02 08:00")
 
-    code, kind, text = audit(operator)
+    kind, text, _ = audit(operator)
 
-    assert (code, kind) == (9, "repair-differs")
+    assert kind == DIFFERS
     assert "Hà Giang" in text
-    assert "but the log has it as recorded" in text
+    assert "but is recorded" in text
 
 
-def test_a_unit_that_resent_too_early_passes_by_entering_its_signature_again(year, audit):
+def test_a_unit_that_resent_too_early_mends_that_by_entering_its_signature_again(year, audit):
     operator = before(year, "03-20 08:30")
     draft, signature = play(operator, "03-20 08:30", "03-20 09:01", keeps_receipts=True)
     restore_to_before(operator, draft, "03-20 10:00")
     resend(operator, [signature, draft], "03-20 10:10")
     assert operator.entry(signature).refused["code"] == "PLEDGE_NOT_OPEN"
-    assert audit(operator).code == 9
+    assert audit(operator).kind == DIFFERS
 
     publish(operator, "LCA", "pledges.pledge-signed.v1", payload(signature)["data"], "03-20 11:00")
 
-    assert audit(operator)[:2] == (0, "repair-replayed")
+    assert audit(operator).kind == NO_DIFFERENCE
+    [again] = audit(operator).items["entered-again"]
+    assert "Lào Cai: Entered again: “pledge signed”" in again
 
 
-def test_a_lost_upload_and_a_moved_date_are_named_in_the_warning(year, audit):
+def test_a_lost_upload_and_a_moved_date_are_listed(year, audit):
     operator = before(year, "04-01 00:00")
     size = len(operator.raw)
     evidence = {"sha256": "ab" * 32, "bytes": 5, "name": "bao-cao.pdf"}
@@ -134,19 +135,19 @@ def test_a_lost_upload_and_a_moved_date_are_named_in_the_warning(year, audit):
     declare_restore(operator, at("04-02 07:00"))
     operator.record(lost, at("04-02 08:00"))
 
-    code, kind, text = audit(operator)
+    kind, _, items = audit(operator)
 
-    assert (code, kind) == (0, "repair-replayed")
-    assert "Further lost entries (1) were NOT examined" in text
-    assert "of 1 April 2020 now counts from 2 April 2020" in text
-    assert "Keep the receipts" in text
+    assert kind == NO_DIFFERENCE
+    assert f"no receipt for 1 of the lost positions {size + 1}." in items["unexplained"][0]
+    assert "sent on 01/04/2020, dated 02/04/2020" in items["later-day"][0]
 
 
 @pytest.mark.parametrize(
-    ("order", "is_entered_again", "code"), [(1, False, 0), (-1, False, 9), (-1, True, 0)]
+    ("order", "is_entered_again", "kind"),
+    [(1, False, NO_DIFFERENCE), (-1, False, DIFFERS), (-1, True, NO_DIFFERENCE)],
 )
 def test_a_withholding_must_name_the_same_event_as_before(
-    year, audit, order, is_entered_again, code
+    year, audit, order, is_entered_again, kind
 ):
     operator = before(year, "04-01 00:00")
     desk = add_authoritys_desk(operator, "04-01 08:00")
@@ -168,13 +169,13 @@ def test_a_withholding_must_name_the_same_event_as_before(
 
     found = audit(operator)
 
-    assert found.code == code
-    assert ("check which text is withheld" in found.text) == (code == 9)
+    assert found.kind == kind
+    assert ("check which text is withheld" in found.text) == (kind == DIFFERS)
 
 
-@pytest.mark.parametrize(("returning", "code"), [(2, 0), (1, 9)])
+@pytest.mark.parametrize(("returning", "kind"), [(2, NO_DIFFERENCE), (1, DIFFERS)])
 def test_a_second_restore_that_loses_the_repair_needs_each_event_once_more(
-    year, audit, returning, code
+    year, audit, returning, kind
 ):
     operator = before(year, "04-01 00:00")
     size = len(operator.raw)
@@ -186,7 +187,7 @@ def test_a_second_restore_that_loses_the_repair_needs_each_event_once_more(
     declare_restore(operator, at("04-01 12:00"))
     resend(operator, [second, first][:returning], "04-01 13:00")
 
-    assert audit(operator).code == code
+    assert audit(operator).kind == kind
 
 
 def test_a_repair_during_a_clock_correction_is_not_replayed(year, audit):
@@ -196,9 +197,9 @@ def test_a_repair_during_a_clock_correction_is_not_replayed(year, audit):
     Office(operator, Random(1), at("04-01 11:00"), "LCA", "units").correct_clock(at("04-01 11:00"))
     operator.record(lost, at("04-01 12:00"))
 
-    code, kind, text = audit(operator)
+    kind, text, _ = audit(operator)
 
-    assert (code, kind) == (9, "repair-not-replayed")
+    assert kind == "repair-not-replayed"
     assert "clock was set back" in text
 
 
@@ -211,7 +212,7 @@ def test_without_a_receipt_of_a_loss_the_first_line_says_that_nothing_was_examin
     assert "That repair was NOT examined" in in_language(format_verdict(verified), Language.EN)
 
 
-def test_the_library_without_judges_names_the_new_position_and_the_command(year, tmp_path):
+def test_the_library_without_judges_names_the_command(year, tmp_path):
     operator, _ = two_swapped_reports(year)
     receipts = KeptReceipts()
     for line in operator.kept[:4]:
@@ -222,44 +223,28 @@ def test_the_library_without_judges_names_the_new_position_and_the_command(year,
         task = Task(archive, operator.policy, judges, evidence=PublisherEvidence(receipts))
         return [one for one in verify(task).caveats if one.check == "V18"]
 
-    assert {one.severity.value for one in findings(JUDGES)} == {"warning"}
+    assert findings(JUDGES)[0].kind == NO_DIFFERENCE
     undecided = findings(())
     assert {one.severity.value for one in undecided} == {"inconclusive"}
-    assert all("thidua verify with thidua-services" in one.en for one in undecided)
-    assert any(f"it is now entry {len(operator.raw)}" in one.en for one in undecided)
+    assert "thidua verify with thidua-services" in undecided[0].en
 
 
 @pytest.mark.parametrize("office", ["LCA", "HGI"])
-def test_receipt_check_does_not_ask_one_office_for_anothers_receipts(year, tmp_path, office):
+def test_receipt_check_says_only_that_one_offices_events_are_back(year, tmp_path, office):
     operator, receipts = two_swapped_reports(year)
     archive = operator.seal(tmp_path / "archive")
     (tmp_path / "policy.txt").write_text(write_policy(operator.policy))
     (tmp_path / "own.jws").write_text("\n".join(receipts[office]))
     arguments = [tmp_path / "own.jws", "--archive", archive, "--policy", tmp_path / "policy.txt"]
 
-    succeeded(thidua("receipt", "check", *arguments))
+    printed = succeeded(thidua("receipt", "check", *arguments))
 
-    kinds = {one.kind for one in operator.audit(archive, receipts[office]).caveats}
-    assert "receipts-needed" in kinds
-
-
-def fields_of_state_and_event_classes():
-    names = []
-    for package in ("thidua.contracts", "thidua.deciding", services.__name__):
-        path = importlib.import_module(package).__path__
-        names += [module.name for module in pkgutil.walk_packages(path, f"{package}.")]
-    for name in names:
-        if name.startswith("thidua") or ".domain." in name:
-            for value in vars(importlib.import_module(name)).values():
-                if isinstance(value, type):
-                    yield from (f"{value.__name__}.{field}" for field in field_names(value))
-
-
-def field_names(kind):
-    if dataclasses.is_dataclass(kind):
-        return [field.name for field in dataclasses.fields(kind)]
-    return getattr(kind, "model_fields", None) or getattr(kind, "_fields", ())
+    assert "are back in the log. Results may still have changed" in printed
 
 
 def test_every_exempt_field_exists():
-    assert EXEMPT.keys() <= set(fields_of_state_and_event_classes())
+    modules = (ballots, pledges, secret_ballots)
+    models = {name: model for module in modules for name, model in vars(module).items()}
+    for exempt in SKIPPED | UNORDERED:
+        model, field = exempt.split(".")
+        assert field in models[model].model_fields

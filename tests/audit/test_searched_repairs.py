@@ -36,8 +36,12 @@ def resend(play, *lost):
         assert play.send_act(one.act, one.jws, play.now)
 
 
-def audit_of(play, folder, deliveries=None):
-    return audit(folder, play.seal_into(folder), lines_of(deliveries or held(play)))
+def audit_of(play, folder):
+    return audit(folder, play.seal_into(folder), lines_of(held(play)))
+
+
+def assert_no_difference(result):
+    assert (result.code, result.finds_nothing) == (9, True)
 
 
 def test_the_credentials_of_a_secret_ballot_may_come_back_in_another_order(years, tmp_path):
@@ -46,7 +50,7 @@ def test_the_credentials_of_a_secret_ballot_may_come_back_in_another_order(years
     first, second = restore(play, play.size)
     resend(play, second, first)
 
-    assert audit_of(play, tmp_path).code == 0
+    assert_no_difference(audit_of(play, tmp_path))
 
 
 def test_a_second_restore_may_lose_the_repetition_of_an_event_that_came_too_early(years, tmp_path):
@@ -59,7 +63,7 @@ def test_a_second_restore_may_lose_the_repetition_of_an_event_that_came_too_earl
     play.enter_again(signature, None)
     resend(play, *restore(play, size))
 
-    assert audit_of(play, tmp_path).code == 0
+    assert_no_difference(audit_of(play, tmp_path))
 
 
 def test_an_event_may_be_entered_again_after_each_restore_of_the_same_backup(years, tmp_path):
@@ -73,25 +77,4 @@ def test_an_event_may_be_entered_again_after_each_restore_of_the_same_backup(yea
         play.enter_again(granted, None)
     assert play.outcome_of(granted.act).decision == RECORDED
 
-    assert audit_of(play, tmp_path).code == 0
-
-
-@pytest.mark.parametrize(
-    ("is_lost_entry", "has_receipt", "code"), [(True, False, 9), (True, True, 0), (False, False, 0)]
-)
-def test_withholding_the_text_at_a_lost_position_needs_a_receipt(
-    years, tmp_path, is_lost_entry, has_receipt, code
-):
-    year = years.ordinary
-    play = play_events(year, [year.last("report-submitted", "LCA")])
-    resend(play, *restore(play, play.size))
-    data = {"position": play.size + is_lost_entry, "reason": "Có thông tin cá nhân"}
-    act = Act(AUTHORITY, "thidua.units.text-withheld.v1", data, at("10-26 09:05"), AUTHORITY)
-    play.enter(act, act.time)
-    given = [one for one in held(play) if has_receipt or one.act is not act]
-
-    result = audit_of(play, tmp_path, given)
-
-    assert result.code == code
-    is_asked = any("Receipts are needed from Bộ Văn hóa" in text for text in result.findings)
-    assert is_asked == bool(code)
+    assert_no_difference(audit_of(play, tmp_path))

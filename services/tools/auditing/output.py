@@ -9,8 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 from services.reporting.columns import canonical_json
 from services.reporting.projections import ALL
 from services.tools.auditing.names import with_names
-from thidua._language import both, concat, join
-from thidua.audit._caveats import Severity
+from thidua._language import both, concat, in_language, join
 from thidua.clock import LOCAL, parse_instant
 from thidua.text import display_date
 from thidua.tlog._release_ranges import UPGRADE_ADVICE, name_release_range
@@ -24,7 +23,6 @@ if TYPE_CHECKING:
     from services.tools.auditing.exporting import ExportResult
     from services.tools.auditing.replaying import RowChange
     from thidua._language import Language
-    from thidua.audit._caveats import Caveat
     from thidua.audit.comparing import Compared
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.prints import Compared as Prints
@@ -188,7 +186,7 @@ def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Lan
         if finding is not chain.not_found
     ]
     lines += [f"{t('CẦN XEM LẠI', 'OUTDATED')}: {named(item.words)}" for item in chain.outdated]
-    lines += [_format_caveat(caveat, language) for caveat in chain.caveats]
+    lines += [in_language(caveat.format(), language) for caveat in chain.caveats]
     lines += [_format_note(chain, note, language) for note in chain.notes]
     lines += ["", f"{chain.result} · {t('mã xác nhận của sổ', 'checkpoint')} {checkpoint.short}"]
     if chain.links:
@@ -246,15 +244,6 @@ def _verdict_lines(chain: Explanation, language: Language) -> list[str]:
 
 def _format_place(position: int | None, language: Language) -> str:
     return "" if position is None else f"{language.choose('mục', 'entry')} {position}: "
-
-
-def _format_caveat(caveat: Caveat, language: Language) -> str:
-    t = language.choose
-    sign = {Severity.WARNING: "!", Severity.INCONCLUSIVE: "?", Severity.FAILURE: "✗"}
-    line = f"{sign[caveat.severity]} {_format_place(caveat.position, language)}{t(caveat.vi, caveat.en)}"
-    if not caveat.affects:
-        return line
-    return f"{line}\n  {t('có thể ảnh hưởng đến', 'could affect')}: {'; '.join(caveat.affects)}"
 
 
 def _format_note(chain: Explanation, note: Note, language: Language) -> str:

@@ -149,9 +149,9 @@ class Causes:
         return 0
 
     @property
-    def restore_positions(self) -> list[int]:
-        """The positions of the restores that the log has recorded so far."""
-        return [restore.position for restore in self._restores]
+    def restores(self) -> list[Cause]:
+        """The restores that the log has recorded so far."""
+        return [restore.as_cause() for restore in self._restores]
 
     def first_restore(self, loss: Loss) -> Cause | None:
         """Return the earliest restore that could have caused *loss*. A later one found the event lost already."""

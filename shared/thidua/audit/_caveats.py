@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from enum import StrEnum
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from thidua._language import Language, both, concat, in_language, join
 from thidua.clock import LOCAL, from_ms
@@ -15,16 +15,22 @@ MAX_LISTED: Final = 100
 MAX_RESULTS: Final = 20
 CLOCK_TOLERANCE_MS: Final = 120_000
 """The difference up to which two times count as equal. The desk corrects clocks that are off by half of this."""
-REPAIR_KINDS: Final = frozenset(
-    {
-        "repair-replayed",
-        "repair-differs",
-        "repair-not-replayed",
-        "repair-not-examined",
-        "receipts-needed",
-    }
-)
-"""The findings on what a restore lost, which a report's first page states."""
+_NOT_IN_DOCUMENT: Final = frozenset({"summary", "is_of_loss", "concerns", "detail"})
+
+
+class Concern(NamedTuple):
+    """A fact about a loss that an inspector must weigh. ``office`` is a name, and ``positions`` are the log's."""
+
+    kind: str
+    office: str
+    text: str
+    positions: tuple[int, ...] = ()
+
+    def document(self) -> dict[str, Any]:
+        """Return the concern as a JSON-serialisable dict."""
+        texts = {str(one): in_language(self.text, one) for one in Language}
+        office = in_language(self.office, Language.EN)
+        return {"kind": self.kind, "office": office, **texts, "positions": list(self.positions)}
 
 
 class Severity(StrEnum):
@@ -55,10 +61,21 @@ class Caveat:
     kid: str | None = None
     count: int = 1
     summary: str = field(default="", kw_only=True)
+    is_of_loss: bool = field(default=False, kw_only=True)
+    """Whether it concerns what a restore lost, and so casts no doubt on the log as it stands."""
+    concerns: tuple[Concern, ...] = field(default=(), kw_only=True)
+    detail: dict[str, Any] = field(default_factory=dict, kw_only=True, compare=False)
+
+    @property
+    def is_verdict_on_loss(self) -> bool:
+        """Whether it sums up a restore, instead of naming one receipt."""
+        return self.kind.startswith("repair-")
 
     def document(self) -> dict[str, Any]:
         """Return the caveat as a JSON-serialisable dict."""
-        fields = {name: value for name, value in asdict(self).items() if name != "summary"}
+        fields = {
+            name: value for name, value in asdict(self).items() if name not in _NOT_IN_DOCUMENT
+        }
         texts = {"vi": str(self.vi), "en": str(self.en)}
         return {**fields, **texts, "affects": list(self.affects), "severity": str(self.severity)}
 
@@ -78,6 +95,7 @@ class Caveat:
             self.vi, self.en, vi_alone=concat(lead, self.vi), en_alone=concat(lead, self.en)
         )
         lines = [concat(f"{sign[self.severity]} ", location, text)]
+        lines += [concat("      - ", one.office, ": ", one.text) for one in self.concerns]
         if self.affects:
             lines.append(
                 concat(
@@ -94,28 +112,32 @@ class CaveatList:
 
     def __init__(self) -> None:
         self._listed: list[Caveat] = []
-        self._counts: Counter[tuple[str, str, Severity]] = Counter()
+        self._counts: Counter[tuple[str, bool, str, Severity]] = Counter()
 
     def add(self, caveat: Caveat) -> None:
         """Add an audit finding to the list. If the list already has the maximum number of its kind, it is only counted."""
-        group = caveat.kind, caveat.check, caveat.severity
+        group = caveat.kind, caveat.is_of_loss, caveat.check, caveat.severity
         self._counts[group] += 1
         if self._counts[group] <= MAX_LISTED:
             self._listed.append(caveat)
 
     def has_failure(self, check: str) -> bool:
         """Return whether a finding so far makes *check* fail."""
-        return any(group[1:] == (check, Severity.FAILURE) for group in self._counts)
+        return any(group[2:] == (check, Severity.FAILURE) for group in self._counts)
 
     def finish(self) -> list[Caveat]:
         """Return the caveats, the most severe first, followed by a summary of each kind that is not fully listed."""
         ranks = list(Severity)
-        caveats = sorted(self._listed, key=lambda c: (-ranks.index(c.severity), c.position or 0))
-        for (kind, check, severity), count in self._counts.items():
+        caveats = sorted(
+            self._listed,
+            key=lambda c: (-ranks.index(c.severity), not c.is_verdict_on_loss, c.position or 0),
+        )
+        for (kind, is_of_loss, check, severity), count in self._counts.items():
             if (omitted := count - MAX_LISTED) > 0:
                 vi = f"còn {omitted} trường hợp {kind} không liệt kê"
                 en = f"{omitted} more cases of {kind} are not listed"
-                caveats.append(Caveat(kind, check, None, vi, en, (), severity, count=omitted))
+                rest = Caveat(kind, check, None, vi, en, (), severity, count=omitted)
+                caveats.append(replace(rest, is_of_loss=is_of_loss))
         return caveats
 
 

@@ -20,6 +20,7 @@ from thidua.audit._paper_differences import (
     list_cut_statements,
     side_by_side,
 )
+from thidua.audit._repair.concerns import by_office, most_serious
 from thidua.audit._verdict import (
     describe_steps,
     distinct_changes,
@@ -35,6 +36,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from datetime import datetime
 
+    from thidua.audit._caveats import Concern
     from thidua.audit._inspection import Change
     from thidua.audit._paper_review import PaperCheck
     from thidua.audit.verifying import Verified
@@ -46,6 +48,7 @@ _TITLE: Final = both("BÁO CÁO KẾT QUẢ KIỂM TRA SỔ THI ĐUA", "AUDIT RE
 _NUMERALS: Final = ("I", "II", "III", "IV", "V", "VI", "VII", "VIII")
 _NONE: Final = both("Không có.", "None.")
 _ENTRY: Final = both("Mục", "Entry")
+_OFFICE: Final = both("Cơ quan, đơn vị", "Office")
 _NOT_READ: Final = both(
     "Chưa xác định được, vì không xét lại được toàn bộ sổ.",
     "Unknown, because the whole log could not be replayed.",
@@ -187,7 +190,8 @@ def render_report(scope: Scope, found: Verified | str, language: Language) -> st
         _add_results(page, found)
         _add_changes(page, found)
         _add_records(page, found)
-        _add_signature(page)
+        _add_signature(page, asks_conclusion=bool(found._losses))
+        _add_loss_annex(page, found)
         _add_differences(page, found)
         _add_statements(page, found)
         _add_checks(page, found)
@@ -256,6 +260,13 @@ def _list_attention(found: Verified) -> list[str]:
 def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
     first, *others = verdict_paragraphs(found)
     page.box("verdict", first, others)
+    concerns = _list_concerns(found)
+    if shown := most_serious(concerns):
+        heading = both("Những việc cần xem xét về phần bị mất", "What to weigh about the loss")
+        if len(shown) < len(concerns):
+            vi = f" ({len(shown)}/{len(concerns)} việc; xem đủ tại phụ lục)"
+            heading += both(vi, f" ({len(shown)} of {len(concerns)}; the annex has all)")
+        _add_concerns(page, "h3", heading, shown)
     if remarks := _list_attention(found):
         page.add("h3", both("Cần lưu ý", "For your attention"))
         page.bullets(remarks)
@@ -271,7 +282,7 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
             *_describe_scope(scope),
         ]
     )
-    if found.holds:
+    if found._log_verdict is Verdict.HOLDS:
         page.add(
             "p",
             both(
@@ -279,9 +290,26 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
                 "The log's keys match that fingerprint.",
             ),
         )
-    if found.holds and scope.has_earlier_copy:
+    if found._log_verdict is Verdict.HOLDS and scope.has_earlier_copy:
         vi = "Sổ giữ nguyên mọi mục có trong bản sao của lần kiểm tra trước."
         page.add("p", both(vi, "The log continues the copy from the previous audit."))
+
+
+def _list_concerns(found: Verified) -> list[Concern]:
+    return list(dict.fromkeys(one for caveat in found._losses for one in caveat.concerns))
+
+
+def _add_concerns(page: _Page, tag: str, heading: str, concerns: Sequence[Concern]) -> None:
+    page.add(tag, heading)
+    rows: list[_Row] = [[office, texts] for office, texts in by_office(concerns).items()]
+    page.table("named loss", [_OFFICE, both("Nội dung", "Finding")], rows)
+
+
+def _add_loss_annex(page: _Page, found: Verified) -> None:
+    concerns = _list_concerns(found)
+    if len(most_serious(concerns)) < len(concerns):
+        vi = "Phụ lục. Toàn bộ những việc cần xem xét về phần bị mất"
+        _add_concerns(page, "h2", both(vi, "Annex. Everything to weigh about the loss"), concerns)
 
 
 def _describe_period(found: Verified) -> list[str]:
@@ -364,11 +392,7 @@ def _add_coverage(page: _Page, found: Verified) -> None:
                 both(vi, "Receipts without the signed event, not counted") + f": {office.uncounted}"
             )
         rows.append([f"{office.name} ({office.source.rpartition('/')[2]})", counts])
-    headings = [
-        both("Cơ quan, đơn vị", "Office"),
-        both("Số sự kiện có biên nhận", "Events with a receipt"),
-    ]
-    page.table("even", headings, rows)
+    page.table("even", [_OFFICE, both("Số sự kiện có biên nhận", "Events with a receipt")], rows)
 
 
 def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
@@ -495,9 +519,12 @@ def _add_results(page: _Page, found: Verified) -> None:
         return
     if not found._years:
         page.add("p", _NONE)
-    elif not found.holds:
+    elif found._log_verdict is not Verdict.HOLDS:
         vi = "Sổ chưa đạt, nên các kết quả dưới đây chưa được xác nhận."
         page.add("p", both(vi, "The log did not pass, so these results are not confirmed."))
+    elif not found.holds:
+        vi = "Đây là kết quả theo sổ hiện có; nếu sổ không bị mất một phần, kết quả có thể đã khác."
+        page.add("p", both(vi, "Without the loss, these results might have been different."))
     for year in found._years:
         page.add("h3", concat(year.name, f" ({year.cycle})"))
         rows: list[_Row] = [[name, page.by_rank(text)] for name, text in year.results]
@@ -549,7 +576,10 @@ def _add_records(page: _Page, found: Verified) -> None:
     page.table("numbered", [_ENTRY, both("Nội dung", "Event"), source], rows)
 
 
-def _add_signature(page: _Page) -> None:
+def _add_signature(page: _Page, *, asks_conclusion: bool = False) -> None:
+    if asks_conclusion:
+        vi = "Kết luận và kiến nghị của người kiểm tra về phần bị mất"
+        page.box("conclusion", both(vi, "The auditor's conclusion on the loss"), [""] * 6)
     instruction = both("(Ký, ghi rõ họ tên, chức vụ)", "(Signature, name and position)")
     page.box("signature", both("NGƯỜI KIỂM TRA", "AUDITOR"), [instruction])
 

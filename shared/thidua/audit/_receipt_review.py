@@ -10,7 +10,7 @@ arrival, it was the next event of its key. :mod:`thidua.audit._causes` decides w
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from thidua._language import Bilingual, Language, both, concat, in_language
@@ -24,8 +24,9 @@ from thidua.audit._caveats import (
     printable,
     short_type,
 )
-from thidua.audit._repair.review import RepairReview, ShownLoss
-from thidua.audit._repair.wording import NEEDS_JUDGES
+from thidua.audit._repair.concerns import name_silent_office
+from thidua.audit._repair.lost_events import FirstArrival
+from thidua.audit._repair.review import RepairReview
 from thidua.audit._summaries import describe_event, format_day, office_names
 from thidua.client.receipts import DOOR, hash_in
 from thidua.clock import format_ms, from_ms, parse_ms, to_ms
@@ -43,6 +44,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from thidua.audit._causes import Cause, Causes
+    from thidua.audit._caveats import Concern
     from thidua.audit._repair.log_tail import Logged
     from thidua.audit._repair.review import AuditedLog
     from thidua.audit.authentic import Authenticity
@@ -96,7 +98,7 @@ class _RestoredLoss(NamedTuple):
     """A contradicted receipt that a restore could explain, with the kind and the text of its finding."""
 
     kind: str
-    shown: ShownLoss
+    shown: FirstArrival
     text: Bilingual
     cause: Cause
 
@@ -133,7 +135,7 @@ class ReceiptReview:
     ) -> None:
         self.passed = 0
         self.confirmed: set[str] = set()
-        self.examined_restores: set[int] = set()
+        self.examined_restores: set[Cause] = set()
         self._kept = kept
         self._authentic = authentic
         self._folds = folds
@@ -170,6 +172,7 @@ class ReceiptReview:
         self._logged: dict[str, _LoggedEventDetails] = {}
         self._matching: set[ReceiptClaims] = set()
         self._restored: list[_RestoredLoss] = []
+        self._first_published: dict[str, int] = {}
 
     def is_confirmed(self, event: Event) -> bool:
         """Return whether the publisher has confirmed the arrival time of *event*, with the same key that signed the event."""
@@ -198,6 +201,8 @@ class ReceiptReview:
         """Remember a log entry if one of the publishers' receipts refers to it."""
         claimed = self._receipts_by_position.get(entry.position, ())
         self._matching.update(claims for claims in claimed if claims.names(entry))
+        if event is not None and not event.source.startswith("/services/"):
+            self._first_published.setdefault(event.source, min(entry.rx_ms, to_ms(event.time)))
         name = hash_in(entry) if event is None else event.hash
         if name not in self._wanted:
             return
@@ -243,26 +248,46 @@ class ReceiptReview:
                     "not in the log, and no receipt shows that the door received it",
                 )
 
+    def list_silent_offices(self, restore: Cause) -> tuple[Concern, ...]:
+        """Name the offices that had published before a restore, but gave no receipt of that time."""
+        gave = {
+            envelope.source
+            for name, envelope in self._envelopes.items()
+            if any(rx_ms <= restore.restored_ms for rx_ms in self._received.get(name, ()))
+        }
+        names = office_names(self._authentic)
+        return tuple(
+            name_silent_office(names, source)
+            for source, first_ms in self._first_published.items()
+            if first_ms <= restore.restored_ms and source not in gave
+        )
+
     def _review_repair(self, log: AuditedLog, *, is_of_one_office: bool) -> None:
-        """Report the losses that a restore could explain. They pass only if the replay finds no difference."""
+        """Report the losses that a restore could explain. Only an office's check of its own receipts can pass."""
         losses = [loss.shown for loss in self._restored]
-        self.examined_restores = {loss.restore.position for loss in losses}
-        if not self._folds:
-            for loss in self._restored:
-                self._report_unresolved(
-                    loss, self._logged.get(loss.shown.hash), concat("; ", NEEDS_JUDGES)
-                )
-            return
+        self.examined_restores = {loss.restore for loss in losses}
         review = RepairReview(log, losses, self._kept.events, self.confirmed)
-        repair = review.decide(is_of_one_office=is_of_one_office)
-        self._report(repair.caveat)
+        returned: Mapping[str, Logged] = {}
+        if is_of_one_office:
+            caveat, returned = review.check_one_office()
+        else:
+            last = max(self.examined_restores, key=lambda restore: restore.position)
+            caveat = review.examine(self.list_silent_offices(last))
+        self._report(caveat)
         for loss in self._restored:
-            name = loss.shown.hash
-            if repair.passes:
+            kind, shown, text, cause = loss
+            if caveat.severity is Severity.WARNING:
                 self.passed += 1
-                self._report_resent(loss, repair.returned.get(name))
+                self._report_resent(loss, returned.get(shown.hash))
             else:
-                self._report_unresolved(loss, repair.returned.get(name) or self._logged.get(name))
+                self._add_caveat(
+                    kind,
+                    Severity.INCONCLUSIVE,
+                    shown.hash,
+                    *text,
+                    received_ms=shown.rx_ms,
+                    cause=cause,
+                )
 
     def _report_resent(self, loss: _RestoredLoss, standing: Logged | None) -> None:
         name = loss.shown.hash
@@ -277,25 +302,6 @@ class ReceiptReview:
             vi += f" (nhập lại ở mục {standing.position})"
             en += f" (entered again as entry {standing.position})"
         self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
-
-    def _report_unresolved(
-        self, loss: _RestoredLoss, standing: Logged | _LoggedEventDetails | None, advice: str = ""
-    ) -> None:
-        place = ""
-        if standing is not None:
-            place = both(
-                f"; nay là mục {standing.position}", f"; it is now entry {standing.position}"
-            )
-        shown = loss.shown
-        self._add_caveat(
-            loss.kind,
-            Severity.INCONCLUSIVE,
-            shown.hash,
-            *loss.text,
-            received_ms=shown.rx_ms,
-            cause=loss.cause,
-            remark=concat(place, advice),
-        )
 
     def _queue_name(self, service: str, subject: str) -> str:
         # A sandbox keeps one clock for each subject.
@@ -481,7 +487,7 @@ class ReceiptReview:
                 kind, Severity.INCONCLUSIVE, name, *text, received_ms=loss.received_ms, cause=cause
             )
         else:
-            shown = ShownLoss(name, loss.received_ms or 0, restore)
+            shown = FirstArrival(name, loss.received_ms or 0, restore)
             if claims is not None:
                 shown = shown._replace(position=claims.position, refusal=claims.code)
             self._restored.append(_RestoredLoss(kind, shown, text, cause))
@@ -496,7 +502,6 @@ class ReceiptReview:
         *,
         received_ms: int | None = None,
         cause: Cause | None = None,
-        remark: str = "",
     ) -> None:
         label, envelope, logged = name, self._envelopes.get(name), self._logged.get(name)
         affects: tuple[str, ...] = ()
@@ -510,14 +515,12 @@ class ReceiptReview:
             why = Bilingual(
                 f"; {cause.vi} có thể là nguyên nhân", f"; {cause.en} could have caused this"
             )
-        why = Bilingual(
-            why.vi + in_language(remark, Language.VI), why.en + in_language(remark, Language.EN)
-        )
         summary = ""
         if severity is not Severity.WARNING:
             summary = concat(self._summarise(kind, name, received_ms), both(*why), ".")
         vi, en = f"{label}: {vi}{why.vi}", en + why.en
-        self._report(Caveat(kind, "V18", position, vi, en, affects, severity, summary=summary))
+        caveat = Caveat(kind, "V18", position, vi, en, affects, severity, summary=summary)
+        self._report(replace(caveat, is_of_loss=cause is not None and cause.is_restore))
 
     def _event_named(self, name: str) -> Envelope | Event | None:
         if name in self._envelopes or name not in self._logged:

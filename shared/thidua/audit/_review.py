@@ -12,7 +12,7 @@ from thidua.audit._file_review import FileReview
 from thidua.audit._paper_review import PaperCheck, check_checkpoint
 from thidua.audit._power_review import PowerReview
 from thidua.audit._receipt_review import ReceiptReview, needed_keys
-from thidua.audit._repair.review import AuditedLog, repair_caveat
+from thidua.audit._repair.review import AuditedLog, loss_caveat
 from thidua.audit._repair.wording import describe_unexamined
 from thidua.audit._seen_review import SeenReview
 from thidua.audit._timing_review import TimingReview
@@ -167,13 +167,13 @@ class Review:
         return passed
 
     def _report_unexamined_restores(self) -> None:
-        examined = set()
-        if self._receipts is not None:
-            examined = self._receipts.examined_restores
-        for position in self._causes.restore_positions:
-            if position not in examined and not self._is_of_one_office:
-                text = describe_unexamined(position)
-                self.caveats.add(repair_caveat("repair-not-examined", position, text))
+        receipts = self._receipts
+        for restore in self._causes.restores:
+            if self._is_of_one_office or (receipts and restore in receipts.examined_restores):
+                continue
+            silent = receipts.list_silent_offices(restore) if receipts else ()
+            text = describe_unexamined(restore)
+            self.caveats.add(loss_caveat("repair-not-examined", restore, text, silent))
 
 
 def is_contradicted_receipt(caveat: Caveat) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import Bilingual, both, concat, fill
-from thidua.audit._caveats import REPAIR_KINDS, Severity, printable, short_type
+from thidua.audit._caveats import Severity, printable, short_type
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.clock import LOCAL, from_ms
 from thidua.errors import ThiduaError
@@ -82,13 +82,25 @@ def describe_event(names: Mapping[str, str], source: str, wire_type: str, ms: in
     return both(f"{noun.vi} của {who} ngày {day.vi}", f"{who}'s {noun.en} of {day.en}")
 
 
+def results_of_log(results: Sequence[Result], caveats: Sequence[Caveat]) -> list[Result]:
+    """Return the results on the log as it stands: without V18, if only a restore's loss leaves that check open."""
+    causes = {
+        caveat.is_of_loss
+        for caveat in caveats
+        if caveat.check == "V18" and caveat.severity is not Severity.WARNING
+    }
+    return [result for result in results if result.check != "V18" or causes != {True}]
+
+
 def summarise(
     results: Sequence[Result],
     caveats: Sequence[Caveat],
     names: Mapping[str, str],
     files: TileFolder | None,
 ) -> str:
-    """Return the main reason why a log did not pass, or an empty string if it passed."""
+    """Return the main reason why the log as it stands did not pass, or an empty string if it passed."""
+    results = results_of_log(results, caveats)
+    caveats = [caveat for caveat in caveats if not caveat.is_of_loss]
     for verdict, severity in (
         (Verdict.FAILS, Severity.FAILURE),
         (Verdict.NOT_CHECKED, Severity.INCONCLUSIVE),
@@ -108,9 +120,9 @@ def summarise(
     return ""
 
 
-def _rank_for_headline(caveat: Caveat) -> tuple[bool, bool, bool]:
-    """A replay's finding says most. A contradicted receipt names its event, unless it only reaches beyond this copy."""
-    return caveat.kind not in REPAIR_KINDS, caveat.kind == "receipt-unproven", caveat.check != "V18"
+def _rank_for_headline(caveat: Caveat) -> tuple[bool, bool]:
+    """A contradicted receipt names its event, unless it only reaches beyond this copy."""
+    return caveat.kind == "receipt-unproven", caveat.check != "V18"
 
 
 def _summarise_result(result: Result, names: Mapping[str, str], files: TileFolder | None) -> str:

@@ -7,7 +7,6 @@ from collections import Counter
 from typing import TYPE_CHECKING
 
 from thidua._language import both, concat, join
-from thidua.audit._caveats import REPAIR_KINDS, Severity
 from thidua.audit._coverage import summarise_coverage
 from thidua.audit.checks import Verdict
 
@@ -44,6 +43,10 @@ _BLANKS = both(
     "nội dung điền vào chỗ trống của các văn bản là đúng",
     "that what was filled into the papers' blanks is right",
 )
+_LOSS_SHOWN = both(
+    "CHƯA THỂ KẾT LUẬN: sổ từng bị mất một phần; người kiểm tra cần xem xét ảnh hưởng.",
+    "No conclusion: a restore lost a part of the log, and the auditor must weigh the effect.",
+)
 _PAPER_GROUPS = {
     "different": both("khác sổ", "different from the log's"),
     "overtaken": both("không còn phù hợp với sổ", "overtaken by the log"),
@@ -78,8 +81,8 @@ def format_answer(verified: Verified, *, lists_warnings: bool = True) -> str:
 
 
 def reported_findings(verified: Verified) -> list[Caveat]:
-    """Return the report's findings. What concerns a paper's text has its own part there."""
-    return [caveat for caveat in verified.caveats if caveat.kind != "paper-text"]
+    """Return the report's findings. A paper's text and a restore's loss have their own parts there."""
+    return [one for one in verified.caveats if one.kind != "paper-text" and not one.is_of_loss]
 
 
 def format_verdict(verified: Verified) -> str:
@@ -89,26 +92,21 @@ def format_verdict(verified: Verified) -> str:
 
 def verdict_paragraphs(verified: Verified) -> list[str]:
     """Return what is said of the disputed papers, of the log, of its restores, and of all papers."""
-    repairs = [
-        caveat.summary
-        for caveat in verified.caveats
-        if caveat.kind in REPAIR_KINDS and caveat.severity is Severity.WARNING and caveat.summary
-    ]
-    return [
-        *name_disputed_papers(verified),
-        _judge_log(verified),
-        *repairs,
-        *_count_papers(verified),
-    ]
+    lead = both("Về phần bị mất", "The loss")
+    losses = [concat(lead, ": ", caveat.summary) for caveat in verified._losses]
+    log = [_judge_log(verified)]
+    if verified._log_verdict is Verdict.HOLDS and not verified.holds:
+        log.insert(0, _LOSS_SHOWN)
+    return [*name_disputed_papers(verified), *log, *losses, *_count_papers(verified)]
 
 
 def _judge_log(verified: Verified) -> str:
     if verified.fails:
         return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified._summary)
-    if not verified.holds:
+    if verified._log_verdict is not Verdict.HOLDS:
         return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified._summary)
     heading = both("ĐÚNG", "Passed")
-    if name_disputed_papers(verified):
+    if name_disputed_papers(verified) or not verified.holds:
         heading = both("Về sổ", "The log")
     proven = both(
         f"{verified.size} mục của sổ đều có chữ ký hợp lệ, không bị sửa sau khi niêm phong và được xét đúng quy tắc.",
@@ -116,23 +114,13 @@ def _judge_log(verified: Verified) -> str:
     )
     sentences = [concat(heading, ": ", proven)]
     if _verdicts(verified)["V18"] is Verdict.HOLDS:
-        sentences.append(_compare_with_receipts(verified))
+        vi = "Sổ khớp với các biên nhận được cung cấp."
+        sentences.append(both(vi, "The log agrees with the given receipts."))
         sentences.append(summarise_coverage(verified.coverage))
     if continued := sum(check.state == "continued" for check in verified.papers):
         vi = f"Sổ khớp với mã xác nhận của cả {continued} văn bản đọc được mã."
         sentences.append(both(vi, f"The log continues the papers' checkpoints ({continued})."))
     return join(" ", sentences)
-
-
-def _compare_with_receipts(verified: Verified) -> str:
-    if any(caveat.kind == "repair-replayed" for caveat in verified.caveats):
-        return both(
-            "Sổ khớp với các biên nhận được cung cấp, trừ biên nhận của các mục bị mất khi khôi phục.",
-            "The log agrees with the given receipts, except those of the entries that a restore lost.",
-        )
-    return both(
-        "Sổ khớp với các biên nhận được cung cấp.", "The log agrees with the given receipts."
-    )
 
 
 def _count_papers(verified: Verified) -> list[str]:

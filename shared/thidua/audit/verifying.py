@@ -20,7 +20,7 @@ from thidua.audit._honours import check_workbooks
 from thidua.audit._paper_review import PaperCheck, check_texts
 from thidua.audit._receipt_review import unused_file_caveats
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
-from thidua.audit._summaries import summarise
+from thidua.audit._summaries import results_of_log, summarise
 from thidua.audit._unknown_entries import UnknownEntry, find_unknown_entry
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import DisclosedTo, RowFound, hold
@@ -89,6 +89,19 @@ class Verified:
         good = (Verdict.HOLDS, Verdict.NOTHING)
         return self.size > 0 and all(result.verdict in good for result in self.results)
 
+    @property
+    def _log_verdict(self) -> Verdict:
+        """The verdict on the log as it stands, whatever a restore lost."""
+        if self.fails:
+            return Verdict.FAILS
+        log = replace(self, results=tuple(results_of_log(self.results, self.caveats)))
+        return Verdict.HOLDS if log.holds else Verdict.NOT_CHECKED
+
+    @property
+    def _losses(self) -> list[Caveat]:
+        """The findings on the restores. Those on a loss that a receipt shows are more than warnings."""
+        return [caveat for caveat in self.caveats if caveat.is_verdict_on_loss]
+
     def document(self) -> dict[str, Any]:
         """Return the report as a JSON-serialisable dict."""
         return {
@@ -98,6 +111,11 @@ class Verified:
             "root": self.root,
             "holds": self.holds,
             "fails": self.fails,
+            "log": str(self._log_verdict),
+            "loss": [
+                one.document() | one.detail | {"items": [item.document() for item in one.concerns]}
+                for one in self._losses
+            ],
             "counts": dict(self.counts),
             "disclosed": [row._asdict() for row in self.disclosed],
             "caveats": [caveat.document() for caveat in self.caveats],

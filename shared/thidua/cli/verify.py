@@ -215,12 +215,19 @@ def verify_folder(
             echo(_report_answer_first(verified, paper_lines, strict=strict))
         else:
             echo(_report_in_both_languages(verified, paper_lines))
-    if not verified.holds:
-        raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
-    if strict and verified.caveats:
+    if strict and _fails_on_warnings(verified):
         if as_json or not chosen_language():
             echo(_STRICT_FAILURE, err=True)
         raise typer.Exit(EXIT_FAILS)
+    if not verified.holds:
+        raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
+
+
+def _fails_on_warnings(found: Verified) -> bool:
+    # Scripts rely on the code 4 that --strict has always given for a repair without a difference.
+    is_repaired = any(one.kind == "repair-no-difference" for one in found.caveats)
+    is_intact = found._log_verdict is Verdict.HOLDS
+    return bool(found.caveats) and (found.holds or (is_intact and is_repaired))
 
 
 def report(found: Verified) -> str:
@@ -232,6 +239,8 @@ def _report_in_both_languages(found: Verified, papers: list[str]) -> str:
     checks = [*map(_format_check, found.results), *_format_details(found)]
     checks += format_coverage(found.coverage)
     conclusion = [_format_conclusion(found)]
+    if found._losses:
+        conclusion.insert(0, format_verdict(found))
     return str(
         _join_sections(_format_log(found), checks, papers, _format_caveats(found), conclusion)
     )
@@ -242,7 +251,7 @@ def _report_answer_first(found: Verified, papers: Sequence[str] = (), *, strict:
     failed = [one for one in found.results if one.verdict is Verdict.FAILS]
     unchecked = [one for one in found.results if one.verdict is Verdict.NOT_CHECKED]
     others = [one for one in found.results if one not in failed + unchecked]
-    fails_on_warnings = strict and found.holds and found.caveats
+    fails_on_warnings = strict and _fails_on_warnings(found)
     return _join_sections(
         [_STRICT_FAILURE if fails_on_warnings else _format_answer(found)],
         [_format_check(one) for one in failed + unchecked],

@@ -22,6 +22,12 @@ class Audit(NamedTuple):
     code: int
     findings: list[str]
 
+    @property
+    def finds_nothing(self):
+        """Whether the replay found no difference, or there was none. Releases up to 0.12.0 then passed the log."""
+        kinds = {finding.partition(":")[0] for finding in self.findings}
+        return self.code == 0 or (self.code == 9 and "repair-no-difference" in kinds)
+
 
 def audit(folder, policy, receipts):
     """Verify the archive in *folder* with the text of a *policy* and the lines of *receipts*."""

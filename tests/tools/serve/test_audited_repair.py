@@ -91,7 +91,7 @@ def open_year(served):
     return chair, member
 
 
-def test_a_lost_day_that_is_resent_in_the_wrong_order_passes_the_audit(tmp_path):
+def test_a_lost_day_that_is_resent_in_the_wrong_order_is_left_to_the_auditor(tmp_path):
     backup = tmp_path / "backup"
     keys = tmp_path / "keys"
     with Served(tmp_path) as served:
@@ -120,9 +120,11 @@ def test_a_lost_day_that_is_resent_in_the_wrong_order_passes_the_audit(tmp_path)
         policy = restored.data / "secrets" / "founding" / "policy.txt"
         fingerprint = key_fingerprint(read_policy(policy.read_text(encoding="utf-8")))
         options = ("--evidence", receipts, "--into", tmp_path / "audit", "--language", "en")
-        succeeded(thidua("report", restored.url, "--fingerprint", fingerprint, *options))
+        result = thidua("report", restored.url, "--fingerprint", fingerprint, *options)
 
+    assert result.returncode == 9, result.stderr
     [page] = (tmp_path / "audit").glob("bao-cao-*")
     text = page.read_text(encoding="utf-8")
-    assert "The lost events that the receipts show (3) were replayed in their first order" in text
-    assert "Further lost entries (1) were NOT examined" in text
+    assert "The log: all " in text
+    assert "lost events that the receipts show: 3. The replay found no difference" in text
+    assert "no receipt for 1 of the lost positions" in text

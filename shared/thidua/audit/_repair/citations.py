@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any
 
 from thidua.contracts.envelope import as_event, read_envelope
 from thidua.contracts.units import RegistryEventWithdrawn, TextWithheld
@@ -12,9 +12,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from thidua.contracts import Event
-
-CITING_WORDS: Final = frozenset({TextWithheld.word(), RegistryEventWithdrawn.word()})
-"""The event types that can cite a position."""
 
 
 def cited_position(event: Event) -> int | None:

@@ -35,14 +35,6 @@ class OtherVersion(NamedTuple):
     fields: tuple[FieldDifference, ...]
 
 
-class OtherState(NamedTuple):
-    """The fields in which a service's final state of a year or a registry differs."""
-
-    service: str
-    subject: str
-    fields: tuple[FieldDifference, ...]
-
-
 class OtherTarget(NamedTuple):
     """An event that names the entry at ``cited``, which is not known to hold the same event as before the restore."""
 
@@ -58,9 +50,7 @@ class UnexplainedDecision(NamedTuple):
     refusal: str | None
 
 
-Difference = (
-    OtherDecision | OtherResult | OtherVersion | OtherState | OtherTarget | UnexplainedDecision
-)
+Difference = OtherDecision | OtherResult | OtherVersion | OtherTarget | UnexplainedDecision
 
 
 def find_other_decision(
@@ -72,11 +62,3 @@ def find_other_decision(
     if logged is not None and logged.refusal == refusal:
         return None
     return OtherDecision(event, refusal, logged)
-
-
-class DifferenceFoundError(Exception):
-    """The replay has met its first difference. Later ones may only be its consequences."""
-
-    def __init__(self, difference: Difference) -> None:
-        super().__init__()
-        self.difference = difference

@@ -11,18 +11,19 @@ from thidua.contracts.envelope import as_event, read_envelope
 from thidua.deciding import Refused
 from thidua.deciding.batch import DUE_ROUNDS
 from thidua.deciding.derived_events import derived_payload
+from thidua.deciding.duties import last_day
 from thidua.deciding.log_index import ChainHead, service_key_id
 from thidua.deciding.state import touched
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
-    from datetime import datetime
+    from datetime import date, datetime
 
-    from thidua.contracts import Event
+    from thidua.contracts import Event, EventData
     from thidua.deciding import DerivedEvent
     from thidua.deciding.derived_events import Voice
-    from thidua.deciding.registry import Key, Registry
+    from thidua.deciding.registry import Key
     from thidua.deciding.state import Folded
 
 NO_HASH: Final = "A" * 43
@@ -45,10 +46,6 @@ class Judges:
         self._changed: set[str] | None = None
         """The clusters that may have derived events due, or ``None`` for all of them."""
         self._deadlines: dict[tuple[str, str], datetime] = {}
-
-    @property
-    def registries(self) -> Mapping[str, Registry]:
-        return self.folds["units"]._registries
 
     def apply(self, event: Event) -> None:
         """Change the states by a recorded event."""
@@ -83,6 +80,16 @@ class Judges:
         self.apply(event)
         self._record(service, judgement.follows, event.rx, event.hash)
         return None
+
+    def find_last_day(self, event: Event) -> date | None:
+        """Return the last day of the task that an event fulfils, as its office's desk would show it now."""
+        fold = self.folds[service_of(event.type) or ""]
+        if event.subject not in fold.subjects():
+            return None
+        source = f"/units/{event.unit}" if event.unit else event.source
+        tasks = fold.judge.offers(fold.view(), event.subject, source, event.rx)
+        days = (last_day(task.due) for task in tasks if _task_of(task.data) == _task_of(event.data))
+        return next(filter(None, days), None)
 
     def wake(self, service: str, subject: str, now: datetime) -> None:
         """Record the derived events that one service owes in one subject."""
@@ -133,7 +140,8 @@ class Judges:
                 self._deadlines[service, subject] = deadline
 
     def _find_key(self, kid: str) -> Key | None:
-        keys = (registry.event_key(kid) for registry in self.registries.values())
+        registries = self.folds["units"]._registries.values()
+        keys = (registry.event_key(kid) for registry in registries)
         return next((key for key in keys if key is not None), None)
 
     def _record(
@@ -154,6 +162,10 @@ class Judges:
             event = as_event(read_envelope(payload), event_hash=NO_HASH, kid=kid, rx=now)
             self.derived_count += 1
             self.apply(event._replace(hash=self._on_derived(event)))
+
+
+def _task_of(data: EventData) -> tuple[object, ...]:
+    return data.word(), *map(vars(data).get, ("unit", "kind", "period"))
 
 
 def _cluster_of(subject: str) -> str:

@@ -35,8 +35,8 @@ _CONTENT: Final = (
     "stated",
 )
 
-Series = tuple[str, str, str | None, str | None]
-"""The derived events that are compared one by one: those of one subject and type, and of one ballot or unit."""
+Series = tuple[str | None, ...]
+"""The derived events that are compared one by one: those of one subject and type, and of one ballot, unit or title."""
 
 
 class Logged(NamedTuple):
@@ -48,10 +48,11 @@ class Logged(NamedTuple):
 
     position: int
     hash: str
-    kid: str
     rx_ms: int
     refusal: str | None
+    kid: str = ""
     source: str = ""
+    subject: str = ""
     word: str = ""
     signed_ms: int | None = None
     content: bytes = b""
@@ -65,8 +66,8 @@ def content_of(payload: bytes) -> bytes:
 
 
 def series_of(event: Event) -> Series:
-    fields = vars(event.data)
-    return event.subject, event.data.word(), fields.get("ballot"), fields.get("unit")
+    names = map(vars(event.data).get, ("ballot", "unit", "title", "name"))
+    return event.subject, event.data.word(), *names
 
 
 def open_event(jws: ParsedJws | None, rx_ms: int) -> Event | None:
@@ -130,12 +131,12 @@ class LogTail:
 
     def _index(self, entry: Entry, event: Event | None) -> None:
         refusal = (entry.refused or {}).get("code")
-        kid = str((entry.said or {}).get("kid"))
-        logged = Logged(entry.position, hash_in(entry), kid, entry.rx_ms, refusal)
+        logged = Logged(entry.position, hash_in(entry), entry.rx_ms, refusal)
         if event is not None and (jws := self.signed_event(entry)) is not None:
             logged = logged._replace(
                 kid=event.kid,
                 source=event.source,
+                subject=event.subject,
                 word=event.data.word(),
                 signed_ms=to_ms(event.time),
                 content=content_of(jws.payload),

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 class FirstArrival(NamedTuple):
     """
-    An event as it arrived before ``restore``. ``event`` is ``None`` if the event is malformed.
+    An event as it arrived before ``restore``. ``event`` is ``None`` if the event is malformed or not read yet.
 
     ``position`` and ``refusal`` are those of its first entry. They are unknown unless a receipt states them.
     """
@@ -24,8 +24,8 @@ class FirstArrival(NamedTuple):
     hash: str
     rx_ms: int
     restore: Cause
-    event: Event | None
-    payload: bytes
+    event: Event | None = None
+    payload: bytes = b""
     position: int | None = None
     refusal: str | None = None
 

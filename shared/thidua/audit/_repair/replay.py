@@ -9,22 +9,17 @@ from __future__ import annotations
 
 from collections import deque
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from thidua.audit._repair.citations import cited_position, translate
-from thidua.audit._repair.differences import (
-    DifferenceFoundError,
-    OtherTarget,
-    UnexplainedDecision,
-    find_other_decision,
-)
+from thidua.audit._repair.differences import OtherTarget, UnexplainedDecision, find_other_decision
 from thidua.audit._repair.judges import Judges
 from thidua.audit._repair.log_tail import content_of, is_derived
 from thidua.audit._repair.results import Results
 from thidua.audit._spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
-from thidua.contracts.units import EvidenceStoredV2, LogRestored
+from thidua.contracts.units import LogRestored
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.log.entry import read_entry
@@ -32,6 +27,7 @@ from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
+    from datetime import date
 
     from thidua.audit._repair.differences import Difference
     from thidua.audit._repair.log_tail import Logged, LogTail
@@ -42,22 +38,35 @@ if TYPE_CHECKING:
     from thidua.log.entry import Entry
 
 
+class Gap(NamedTuple):
+    """The first positions between two receipts, of which the replay's derived events leave ``unexplained`` over."""
+
+    first: int
+    last: int
+    unexplained: int
+
+
 @dataclass(slots=True)
 class Replayed:
     """
-    The outcome of a replay, which stops at its first ``difference``.
+    The outcome of a replay. It keeps only the first ``difference``, because later ones may be its consequences.
 
-    ``returned`` has the entry that stands for each lost event, by that event's hash. ``unfilled`` counts the
-    first positions for which there is neither a receipt nor a derived event.
+    By an event's hash, ``returned`` has the entry that stands for it, and ``last_days`` its deadline without the loss.
     """
 
     difference: Difference | None = None
+    follows_gap: bool = False
+    """Whether a gap precedes the difference or, if there is none, the end."""
+    gaps: list[Gap] = field(default_factory=list)
     returned: dict[str, Logged] = field(default_factory=dict)
-    unfilled: int = 0
+    last_days: dict[str, date | None] = field(default_factory=dict)
+    position: int = 0
+    """The entry that the replay has reached."""
+    failure: dict[str, object] | None = None
 
 
 class Replay:
-    """One replay of the lost *branches* and the log's *tail*, whose final states are *folds*."""
+    """One replay of the lost *branches* and the log's *tail*, whose final states are *folds*. It fills in *outcome*."""
 
     def __init__(
         self,
@@ -65,73 +74,72 @@ class Replay:
         tail: LogTail,
         folds: Mapping[str, Folded[Any]],
         reentries: Reentries,
+        outcome: Replayed,
     ) -> None:
         self._branches = deque(branches)
         self._first_branch = branches[0]
         self._tail = tail
         self._reentries = reentries
         self._end = from_ms(max(tail.end_ms, *(one.rx_ms for one in branches[-1].arrivals)))
-        self._results = Results(tail, folds, self._end)
+        self._results = Results(tail, folds, self._end, self._report)
         self._folds = {name: SpillingFold(fold.judge) for name, fold in folds.items()}
         self._judges = Judges(self._folds, self._results.compare_derived)
-        self._outcome = Replayed()
+        self._outcome = outcome
         self._new_hashes: dict[str, str] = {}
-        self._last_returned = 0
-        self._uploads = _list_uploads(tail)
 
-    def run(self) -> Replayed:
-        """Replay the history, and return the outcome."""
+    def run(self, delayed: Sequence[Event]) -> None:
+        """Replay the history. The *delayed* events were not lost, but their deadlines are needed too."""
         for position, raw in self._tail.tiles.entries(0, self._tail.kept):
             entry = read_entry(position, raw)
             self._sweep(entry)
             if entry.is_recorded:
                 self._judges.apply(recorded_event(entry))
-        try:
-            for entry, event in self._tail.read():
-                while self._branches and self._branches[0].kept < entry.position:
-                    self._replay_branch(self._branches.popleft())
-                self._sweep(entry)
-                if event is not None:
-                    self._replay_entry(entry, event)
-            self._judges.run_until(self._end)
-            self._results.compare_end(self._judges)
-        except DifferenceFoundError as error:
-            self._outcome.difference = error.difference
-        return self._outcome
+        for entry, event in self._tail.read():
+            while self._branches and self._branches[0].kept < entry.position:
+                self._replay_branch(self._branches.popleft())
+                for one in delayed:
+                    self._note_last_day(one)
+            # After a difference, the lost events are still needed for their gaps and deadlines.
+            if self._outcome.difference and not self._branches:
+                return
+            self._sweep(entry)
+            if event is not None:
+                self._replay_entry(entry, event)
+        self._judges.run_until(self._end)
+        if not self._outcome.difference:
+            self._results.compare_end()
+
+    def _report(self, difference: Difference | None) -> None:
+        self._outcome.difference = self._outcome.difference or difference
+
+    def _note_last_day(self, event: Event) -> None:
+        if not self._outcome.last_days.get(event.hash):
+            self._outcome.last_days[event.hash] = self._judges.find_last_day(event)
 
     def _sweep(self, entry: Entry) -> None:
+        self._outcome.position = entry.position
         if entry.position % SWEEP_INTERVAL == 0:
             for fold in self._folds.values():
                 fold.sweep(from_ms(entry.rx_ms))
 
     def _replay_branch(self, branch: Branch) -> None:
-        filled = branch.kept
+        filled = known = branch.kept
         derived_before = self._judges.derived_count
         first_hashes = {arrival.position: arrival.hash for arrival in branch.arrivals}
         for arrival in branch.arrivals:
-            self._results.note_arrival(from_ms(arrival.rx_ms))
             self._judges.run_until(from_ms(arrival.rx_ms))
             filled += self._judges.derived_count - derived_before + 1
             derived_before = self._judges.derived_count
             if arrival.position is not None and arrival.position > filled:
-                self._outcome.unfilled += arrival.position - filled
+                gap = Gap(known + 1, arrival.position - 1, arrival.position - filled)
+                self._outcome.gaps.append(gap)
+                self._outcome.follows_gap |= not self._outcome.difference
                 filled = arrival.position
+            known = arrival.position or known
             if arrival.event is not None and arrival.refusal != Code.DUPLICATE_ID:
-                self._replay_uploads(arrival)
                 position = self._locate_cited_entry(arrival.event, branch.kept, first_hashes)
                 self._replay_lost_event(arrival, arrival.event, position, branch)
             self._judges.run_until(from_ms(arrival.rx_ms))
-
-    def _replay_uploads(self, arrival: FirstArrival) -> None:
-        """Store the files that a lost event cites. No office has a receipt for the door's record of an upload."""
-        if arrival.refusal is not None:
-            return
-        for sha256, upload in self._uploads:
-            if upload.hash in self._reentries.taken or sha256.encode() not in arrival.payload:
-                continue
-            event = self._tail.event_at(upload.position)
-            if event and self._decide(event._replace(rx=from_ms(arrival.rx_ms))) is None:
-                self._reentries.take(upload)
 
     def _locate_cited_entry(
         self, event: Event, kept: int, first_hashes: Mapping[int | None, str]
@@ -143,7 +151,8 @@ class Replay:
         target = self._outcome.returned.get(first_hashes.get(cited, ""))
         resent = self._tail.by_hash.get(event.hash)
         if target is None or (resent is not None and target.position != cited):
-            raise DifferenceFoundError(OtherTarget(event, cited))
+            self._report(OtherTarget(event, cited))
+            return cited
         return target.position
 
     def _replay_lost_event(
@@ -151,19 +160,17 @@ class Replay:
     ) -> None:
         event, payload = translate(event, arrival.payload, self._new_hashes, cited)
         logged = self._tail.by_hash.get(arrival.hash)
+        self._note_last_day(event)
         refusal, standing = self._decide_with_reentry(event, content_of(payload), logged)
         # A later branch did not see the events that the first one lost.
         is_known = arrival.position is not None and branch is self._first_branch
         if is_known and refusal != arrival.refusal:
-            raise DifferenceFoundError(UnexplainedDecision(event, arrival.refusal, refusal))
-        _compare_decision(event, refusal, standing)
+            self._report(UnexplainedDecision(event, arrival.refusal, refusal))
+        self._report(find_other_decision(event, refusal, standing))
         if standing is not None:
             self._outcome.returned[arrival.hash] = standing
-            self._note_returned(standing)
 
     def _replay_entry(self, entry: Entry, event: Event) -> None:
-        if entry.position <= self._last_returned:
-            self._results.note_arrival(event.rx)
         if entry.by == GENESIS or (entry.is_recorded and isinstance(event.data, LogRestored)):
             self._judges.apply(event)
             return
@@ -176,10 +183,9 @@ class Replay:
         if logged.hash in self._reentries.taken or logged.refusal == Code.DUPLICATE_ID:
             return
         refusal, standing = self._decide_with_reentry(event, logged.content, logged)
-        _compare_decision(event, refusal, standing)
+        self._report(find_other_decision(event, refusal, standing))
         if standing is not None and standing is not logged:
-            self._results.note_arrival(event.rx)
-            self._note_returned(standing)
+            self._outcome.returned[logged.hash] = standing
 
     def _decide_with_reentry(
         self, event: Event, content: bytes, logged: Logged | None
@@ -194,7 +200,7 @@ class Replay:
             reentry = self._reentries.find(content, event.rx, logged)
         if reentry is None:
             return self._decide(event), logged
-        # Later events, and the states, then know it by the same hash in both histories.
+        # Later events then know it by the same hash in both histories.
         if (refusal := self._decide(event._replace(hash=reentry.hash))) is not None:
             return refusal, logged
         self._reentries.take(reentry)
@@ -206,21 +212,3 @@ class Replay:
         if refusal is None:
             self._results.note_replayed(event)
         return refusal
-
-    def _note_returned(self, standing: Logged) -> None:
-        self._last_returned = max(self._last_returned, standing.position)
-
-
-def _compare_decision(event: Event, refusal: str | None, logged: Logged | None) -> None:
-    if difference := find_other_decision(event, refusal, logged):
-        raise DifferenceFoundError(difference)
-
-
-def _list_uploads(tail: LogTail) -> list[tuple[str, Logged]]:
-    uploads = []
-    for logged in tail.by_hash.values():
-        if logged.word == EvidenceStoredV2.word() and logged.refusal is None:
-            event = tail.event_at(logged.position)
-            if event is not None and isinstance(event.data, EvidenceStoredV2):
-                uploads.append((event.data.evidence.sha256, logged))
-    return uploads

@@ -1,72 +1,76 @@
-"""What a history has led to, compared with the log's: its derived events, its standing versions of items, and its states."""
+"""What a history has led to, compared with the log's: its derived events, and its standing versions of items."""
 
 from __future__ import annotations
 
 from collections import defaultdict, deque
-from itertools import chain, islice
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua.audit._repair.comparison import RESTATED, find_differences
-from thidua.audit._repair.differences import (
-    DifferenceFoundError,
-    OtherResult,
-    OtherState,
-    OtherVersion,
-)
+from thidua.audit._repair.comparison import find_differences
+from thidua.audit._repair.differences import OtherResult, OtherVersion
 from thidua.audit._repair.judges import NO_HASH, Judges
 from thidua.audit._repair.log_tail import series_of
-from thidua.clock import local_day
+from thidua.contracts.ballots import VoteCast
 from thidua.contracts.remedies import REMEDIES, Remedy
+from thidua.contracts.units import DeadlineExtended
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from datetime import date, datetime
+    from collections.abc import Callable, Mapping
+    from datetime import datetime
 
     from thidua.audit._repair.comparison import FieldDifference
+    from thidua.audit._repair.differences import Difference
     from thidua.audit._repair.log_tail import LogTail, Series
     from thidua.contracts import Event
     from thidua.deciding.state import Folded
 
-MOST_FIELDS: Final = 3
-"""The number of differing fields that a finding names."""
+_RESTATED: Final = {
+    "eligibility-determined": "rows",
+    "ranking-rechecked": "units",
+    "result-rechecked": "cause",
+}
+"""
+The derived events that restate a result whenever its facts have changed, each with the field that has its finding.
+
+A busy service restates it once for several changes, so only the last statement counts.
+"""
 
 
 class Results:
     """
-    A comparer of a replayed history with the log *tail*, whose states are *folds*. Its methods raise :class:`DifferenceFoundError`.
+    A comparer of a replayed history with the log *tail*, whose states are *folds*. It calls *report* with each difference.
 
     The log's services get the time until *end* to record what is due, as the replayed ones do.
     """
 
-    def __init__(self, tail: LogTail, folds: Mapping[str, Folded[Any]], end: datetime) -> None:
+    def __init__(
+        self,
+        tail: LogTail,
+        folds: Mapping[str, Folded[Any]],
+        end: datetime,
+        report: Callable[[Difference], None],
+    ) -> None:
         self._tail = tail
-        self._arrivals: set[date] = set()
+        self._report = report
+        self._restated: dict[Series, Event] = {}
         self._unmatched: defaultdict[Series, deque[int | Event]] = defaultdict(deque)
         """The log's derived events that the replay has not reached: a position, or an event that was due at the end."""
         for series, positions in tail.derived.items():
             self._unmatched[series].extend(positions)
         self._replayed_items: dict[tuple[str, ...], str] = {}
         self._logged_items: dict[tuple[str, ...], str] = {}
-        self._log = Judges({name: fold.copy() for name, fold in folds.items()}, self._note_due)
-        self._log.run_until(end)
-
-    def note_arrival(self, moment: datetime) -> None:
-        """Note a time that the states may hold in one history, and not in the other."""
-        self._arrivals.update((moment, local_day(moment)))
+        Judges({name: fold.copy() for name, fold in folds.items()}, self._note_due).run_until(end)
 
     def compare_derived(self, would: Event) -> str:
         """Compare the replay's next derived event with the log's, and return the hash that it has there."""
-        if would.data.word() in RESTATED:
-            self.note_arrival(would.rx)
+        if would.data.word() in _RESTATED:
+            self._restated[series_of(would)] = would
             return NO_HASH
         if not (waiting := self._unmatched[series_of(would)]):
-            raise DifferenceFoundError(OtherResult(would, None, None))
+            self._report(OtherResult(would, None, None))
+            return NO_HASH
         position, has = self._read(waiting.popleft())
         if fields := _compare_content(would, has):
-            raise DifferenceFoundError(OtherResult(would, has, position, fields))
-        if would.rx != has.rx:
-            self.note_arrival(would.rx)
-            self.note_arrival(has.rx)
+            self._report(OtherResult(would, has, position, fields))
         return has.hash
 
     def note_replayed(self, event: Event) -> None:
@@ -77,43 +81,38 @@ class Results:
         """Note a publisher's event that the log has recorded."""
         _note_item(event, self._logged_items)
 
-    def compare_end(self, replay: Judges) -> None:
-        """Compare everything else, once the *replay* has reached the end."""
+    def compare_end(self) -> None:
+        """Compare everything else, once the replay has reached the end."""
         left = [
             self._read(waiting[0])
-            for (_, word, _, _), waiting in self._unmatched.items()
-            if waiting and word not in RESTATED
+            for (_, word, *_), waiting in self._unmatched.items()
+            if waiting and word not in _RESTATED
         ]
         if left:
             position, has = min(left, key=lambda pair: pair[0] or self._tail.size + 1)
-            raise DifferenceFoundError(OtherResult(None, has, position))
-        # The judges keep only what later decisions need, and so not, for example, the text of a report.
+            self._report(OtherResult(None, has, position))
         for item, last_hash in self._replayed_items.items():
             if self._logged_items[item] == last_hash:
                 continue
             would = self._recorded_event(last_hash)
             has = self._recorded_event(self._logged_items[item])
             if fields := _compare_content(would, has):
-                raise DifferenceFoundError(OtherVersion(would, has, fields))
-        for service, subject, would_state, has_state in self._pair_states(replay):
-            differences = find_differences(would_state, has_state, self._arrivals)
-            if fields := tuple(islice(differences, MOST_FIELDS)):
-                raise DifferenceFoundError(OtherState(service, subject, fields))
+                self._report(OtherVersion(would, has, fields))
+        for series in dict.fromkeys([*self._restated, *self._unmatched]):
+            if field := _RESTATED.get(series[1] or ""):
+                self._compare_last_statements(series, field)
 
-    def _pair_states(self, replay: Judges) -> Iterator[tuple[str, str, object, object]]:
-        # Every service has the same registries.
-        for authority in {**replay.registries, **self._log.registries}:
-            would = replay.folds["units"].registry(authority)
-            has = self._log.folds["units"].registry(authority)
-            yield "units", authority, would, has
-        for service, fold in replay.folds.items():
-            logged = self._log.folds[service]
-            for subject in sorted({*fold.subjects(), *logged.subjects()}):
-                yield service, subject, fold.cycle(subject), logged.cycle(subject)
+    def _compare_last_statements(self, series: Series, field: str) -> None:
+        would = self._restated.get(series)
+        position, has = None, None
+        if waiting := self._unmatched[series]:
+            position, has = self._read(waiting[-1])
+        findings = [(one and getattr(one.data, field)) or None for one in (would, has)]
+        if fields := tuple(find_differences(findings[0], findings[1], (field,))):
+            self._report(OtherResult(would, has, position, fields))
 
     def _note_due(self, event: Event) -> str:
         self._unmatched[series_of(event)].append(event)
-        self.note_arrival(event.rx)
         return event.hash
 
     def _read(self, place: int | Event) -> tuple[int | None, Event]:
@@ -129,15 +128,15 @@ class Results:
 
 def _note_item(event: Event, last_hashes: dict[tuple[str, ...], str]) -> None:
     """Note that *event* is the last statement of its item, if a later event of its type can replace it."""
-    remedy = REMEDIES.get(type(event.data))
-    if isinstance(remedy, Remedy) and remedy.correctable:
-        key = (str(getattr(event.data, name)) for name in remedy.key)
-        last_hashes[event.subject, event.data.word(), *key] = event.hash
+    data = event.data
+    remedy = REMEDIES.get(type(data))
+    if isinstance(data, VoteCast):
+        last_hashes[event.subject, data.word(), data.ballot, event.unit or ""] = event.hash
+    elif isinstance(remedy, Remedy) and (remedy.correctable or isinstance(data, DeadlineExtended)):
+        key = (str(getattr(data, name)) for name in remedy.key)
+        last_hashes[event.subject, data.word(), *key] = event.hash
 
 
 def _compare_content(would: Event, has: Event) -> tuple[FieldDifference, ...]:
-    differences = chain(
-        find_differences(would.data, has.data),
-        find_differences({"stated": would.stated}, {"stated": has.stated}),
-    )
-    return tuple(islice(differences, MOST_FIELDS))
+    stated = find_differences(would.stated, has.stated, ("stated",))
+    return (*find_differences(would.data, has.data), *stated)

@@ -1,38 +1,32 @@
-"""The decision on a repair: whether the receipts suffice to replay what the restores lost, and what that replay shows."""
+"""The review of a repair: the replay of what the restores lost, and the finding on it."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, NamedTuple
+import traceback
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import Language, both, in_language, join
+from thidua._language import Language, in_language, join
 from thidua.audit._caveats import Caveat, Severity, affected_results
 from thidua.audit._repair import wording
-from thidua.audit._repair.citations import CITING_WORDS, cited_position
-from thidua.audit._repair.differences import (
-    OtherResult,
-    OtherState,
-    UnexplainedDecision,
-    find_other_decision,
-)
+from thidua.audit._repair.concerns import Concerns
+from thidua.audit._repair.differences import UnexplainedDecision, find_other_decision
 from thidua.audit._repair.log_tail import LogTail, content_of, open_event
-from thidua.audit._repair.lost_events import (
-    FirstArrival,
-    drop_repetitions,
-    split_into_branches,
-)
+from thidua.audit._repair.lost_events import FirstArrival, drop_repetitions, split_into_branches
 from thidua.audit._repair.reentries import Reentries
 from thidua.audit._repair.replay import Replay, Replayed
-from thidua.audit._summaries import office_name, office_names
-from thidua.clock import from_ms
-from thidua.contracts import service_of
+from thidua.audit._summaries import office_names
+from thidua.clock import from_ms, local_day
+from thidua.contracts import Event, service_of
 from thidua.contracts.units import ClockCorrected, LogRestored
 from thidua.errors import RejectError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 
     from thidua.audit._causes import Cause, Causes
+    from thidua.audit._caveats import Concern
     from thidua.audit._repair.differences import Difference
     from thidua.audit._repair.log_tail import Logged
     from thidua.audit.authentic import Authenticity
@@ -40,26 +34,14 @@ if TYPE_CHECKING:
     from thidua.signing import ParsedJws
     from thidua.tlog.tiles import TileFolder
 
-
-class ShownLoss(NamedTuple):
-    """A receipt that the log contradicts, and the *restore* that could explain it. An arrival receipt has no position."""
-
-    hash: str
-    rx_ms: int
-    restore: Cause
-    position: int | None = None
-    refusal: str | None = None
-
-
-class Repair(NamedTuple):
-    """The finding on a repair, and the entry that stands for each lost event that is known to have come back."""
-
-    caveat: Caveat
-    returned: Mapping[str, Logged]
-
-    @property
-    def passes(self) -> bool:
-        return self.caveat.severity is Severity.WARNING
+_REPLAY_ERRORS: Final = (
+    RejectError,
+    LookupError,
+    ValueError,
+    TypeError,
+    AttributeError,
+    ArithmeticError,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +65,7 @@ class RepairReview:
     def __init__(
         self,
         log: AuditedLog,
-        losses: Sequence[ShownLoss],
+        losses: Sequence[FirstArrival],
         copies: Mapping[str, ParsedJws],
         confirmed: Container[str],
     ) -> None:
@@ -96,70 +78,46 @@ class RepairReview:
         self._tail = LogTail(log.tiles, kept, log.authentic.position, copies)
         self._names = office_names(log.authentic)
         recorded = {one.hash for one in self._tail.by_hash.values() if one.refusal is None}
-        self._lost = drop_repetitions(self._list_lost_events(), recorded)
-        self._lost_hashes = {arrival.hash for arrival in self._lost}
+        self._lost = drop_repetitions(self._read_events(losses), recorded)
 
-    def decide(self, *, is_of_one_office: bool) -> Repair:
-        """Return the finding on the repair."""
+    def examine(self, silent: Sequence[Concern]) -> Caveat:
+        """Return the auditor's finding, which is never a pass. *silent* names the offices that gave no receipts."""
+        obstacle = self._find_obstacle()
+        outcome = Replayed() if obstacle else self._replay_with_guesses()
+        returned = self._match_returned()
+        returned |= {name: one for name, one in outcome.returned.items() if one.refusal is None}
+        concerns = Concerns(self._names, self._tail, self._restores[-1].restored_ms)
+        concerns.add_other_entries(self._other_entries(), self._lost, returned)
+        for lost in self._lost:
+            concerns.add_lost(lost, returned.get(lost.hash), outcome.last_days.get(lost.hash))
+        for event in self._find_delayed_events():
+            logged = returned.get(event.hash, self._tail.by_hash[event.hash])
+            concerns.add_delay(event, logged, outcome.last_days.get(event.hash))
+        return self._report(outcome, obstacle, concerns.finish(outcome.gaps, silent))
+
+    def check_one_office(self) -> tuple[Caveat, dict[str, Logged]]:
+        """Return the finding on one office's receipts, a warning if its events are back, and each one's entry."""
         if obstacle := self._find_obstacle():
-            return self._not_replayed(obstacle)
-        try:
-            if is_of_one_office:
-                return self._decide_for_one_office()
-            return self._decide_for_all_offices()
-        # The log has passed its own replay, so a fault here must not count against it.
-        except (
-            RejectError,
-            LookupError,
-            ValueError,
-            TypeError,
-            AttributeError,
-            ArithmeticError,
-        ) as error:
-            name = type(error).__name__
-            return self._not_replayed(both(f"bộ xét gặp lỗi {name}", f"a judge raised {name}"))
+            return self._report(Replayed(), obstacle), {}
+        outcome = self._replay_with_guesses()
+        is_unsure = outcome.follows_gap or isinstance(outcome.difference, UnexplainedDecision)
+        if is_unsure and not outcome.failure:
+            outcome = Replayed(returned=self._match_returned())
+            differences = (
+                find_other_decision(one.event, one.refusal, outcome.returned.get(one.hash))
+                for one in self._lost
+                if one.event
+            )
+            outcome.difference = next(filter(None, differences), None)
+        caveat = loss_caveat("repair-not-examined", self._restores[0], wording.ONE_OFFICE)
+        if outcome.difference or outcome.failure:
+            caveat = self._report(outcome)
+        return caveat, outcome.returned
 
-    def _decide_for_all_offices(self) -> Repair:
-        if unplaced := self._find_entries_without_receipts():
-            return self._request_receipts(unplaced)
-        outcome = self._replay([])
-        guessed = self._find_entries_signed_during_loss()
-        # An office that gives only its newer receipt would otherwise hide that its event had been lost.
-        if (
-            outcome.unfilled
-            and guessed
-            and (outcome.difference or self._replay(guessed).difference)
-        ):
-            return self._request_receipts(guessed)
-        return self._report(outcome)
-
-    def _decide_for_one_office(self) -> Repair:
-        """Return the finding for an office that has only its own receipts. The others' events count from their signing."""
-        outcome = self._replay([])
-        if outcome.unfilled:
-            outcome = self._replay(self._find_entries_signed_during_loss())
-        is_complete = not outcome.unfilled and not self._find_entries_without_receipts()
-        if is_complete:
-            return self._report(outcome)
-        is_explained = not (outcome.unfilled or isinstance(outcome.difference, UnexplainedDecision))
-        if is_explained and outcome.difference is not None:
-            return self._report(outcome)
-        return self._check_own_events()
-
-    def _list_lost_events(self) -> Iterator[FirstArrival]:
-        for loss in self._losses:
-            jws = self._find_signed_event(loss.hash)
-            if jws is not None:
-                event = open_event(jws, loss.rx_ms)
-                yield FirstArrival(
-                    loss.hash,
-                    loss.rx_ms,
-                    loss.restore,
-                    event,
-                    jws.payload,
-                    loss.position,
-                    loss.refusal,
-                )
+    def _read_events(self, arrivals: Iterable[FirstArrival]) -> Iterator[FirstArrival]:
+        for loss in arrivals:
+            if jws := self._find_signed_event(loss.hash):
+                yield loss._replace(event=open_event(jws, loss.rx_ms), payload=jws.payload)
 
     def _find_signed_event(self, name: str) -> ParsedJws | None:
         if name in self._copies or name not in self._tail.by_hash:
@@ -168,15 +126,15 @@ class RepairReview:
 
     def _find_obstacle(self) -> str | None:
         """Return why the lost events cannot be replayed, if they cannot."""
+        if not self._log.folds:
+            return wording.NEEDS_JUDGES
         if self._log.authentic.origin.startswith("sandbox/"):
             return wording.SANDBOX
         for loss in self._losses:
             if self._find_signed_event(loss.hash) is None:
-                return both(
-                    f"biên nhận của sự kiện {loss.hash} không kèm theo sự kiện đã ký",
-                    f"the receipt for the event {loss.hash} came without the signed event",
-                )
-        end = self._repair_end()
+                return wording.describe_bare_receipt(loss.rx_ms)
+        resent = filter(None, (self._tail.by_hash.get(one.hash) for one in self._lost))
+        end = max([self._restores[-1].position, *(one.position for one in resent)])
         for logged in self._tail.by_hash.values():
             is_correction = logged.word == ClockCorrected.word() and logged.refusal is None
             if is_correction and logged.position <= end:
@@ -184,11 +142,6 @@ class RepairReview:
         if any(one.event and isinstance(one.event.data, ClockCorrected) for one in self._lost):
             return wording.CLOCK_CORRECTED
         return None
-
-    def _repair_end(self) -> int:
-        """Return the position of the last restore, or of the last resent event if that is later."""
-        resent = (self._tail.by_hash.get(name) for name in self._lost_hashes)
-        return max([self._restores[-1].position, *(one.position for one in resent if one)])
 
     def _other_entries(self) -> Iterator[Logged]:
         """Yield the offices' entries after the backup that no receipt shows to have been lost."""
@@ -200,82 +153,67 @@ class RepairReview:
             ):
                 yield logged
 
-    def _has_receipt(self, logged: Logged) -> bool:
-        # A receipt without its event may have been fetched from the server, which signs one for any entry.
-        return logged.hash in self._confirmed and logged.hash in self._copies
-
-    def _find_entries_without_receipts(self) -> list[Logged]:
-        end = self._repair_end()
-        unplaced = []
+    def _find_delayed_events(self) -> Iterator[Event]:
+        """Yield the other events that were refused, or entered after the day of their signing, dated with that signing."""
         for logged in self._other_entries():
-            if self._has_receipt(logged):
-                continue
-            if logged.signed_ms is None:
-                # Only its publisher has a malformed event, which a lost activation may have made so.
-                is_needed = logged.position <= end
-            else:
-                is_needed = any(
-                    restore.kept < logged.position and logged.signed_ms < restore.restored_ms
-                    for restore in self._restores
-                )
-            if is_needed or self._cites_lost_position(logged):
-                unplaced.append(logged)
-        return unplaced
-
-    def _cites_lost_position(self, logged: Logged) -> bool:
-        """Return whether an entry names a position that a restore has filled anew. If it was entered again, it means another event."""
-        if logged.word not in CITING_WORDS:
-            return False
-        event = self._tail.event_at(logged.position)
-        if event is None or (cited := cited_position(event)) is None:
-            return False
-        return any(loss.restore.kept < cited <= (loss.position or 0) for loss in self._losses)
-
-    def _find_entries_signed_during_loss(self) -> list[Logged]:
-        """Return the entries that arrived after the restore, but were signed while the first log still recorded events."""
-        return [
-            logged
-            for logged in self._other_entries()
-            if logged.signed_ms is not None
-            and self._restore_that_lost(logged, logged.signed_ms)
-            and not self._restore_that_lost(logged, logged.rx_ms)
-        ]
+            first_ms = min(logged.signed_ms or logged.rx_ms, logged.rx_ms)
+            is_delayed = local_day(from_ms(first_ms)) < local_day(from_ms(logged.rx_ms))
+            if (is_delayed or logged.refusal) and (event := self._tail.event_at(logged.position)):
+                yield event._replace(rx=from_ms(first_ms))
 
     def _restore_that_lost(self, logged: Logged, time_ms: int) -> Cause | None:
         """Return the restore that follows the backup before an entry, if it lost an event that arrived at *time_ms* or later."""
         later = (one.restore for one in self._lost if one.rx_ms >= time_ms)
         return next((restore for restore in later if restore.kept < logged.position), None)
 
+    def _replay_with_guesses(self) -> Replayed:
+        """Replay the history. If the receipts leave gaps, the events that were signed during the loss may fill them."""
+        outcome = self._replay([])
+        guessed = [
+            one
+            for one in self._other_entries()
+            if self._restore_that_lost(one, one.signed_ms or one.rx_ms)
+            and not self._restore_that_lost(one, one.rx_ms)
+        ]
+        if outcome.follows_gap and guessed:
+            return replace(self._replay(guessed), gaps=outcome.gaps)
+        return outcome
+
     def _replay(self, guessed: Sequence[Logged]) -> Replayed:
         """Replay the history. The *guessed* entries are taken to have first arrived when they were signed."""
         backup_ms = self._tail.entry_at(self._tail.kept).rx_ms
         times = {logged: max(logged.signed_ms or 0, backup_ms) for logged in guessed}
         # An event that awaited its decision in the backup has kept its arrival, but not its place.
+        # A receipt without its event may have been fetched from the server, which signs one for any entry.
         times |= {
             one: one.rx_ms
             for one in self._other_entries()
-            if self._has_receipt(one) and one not in times
+            if one.hash in self._confirmed and one.hash in self._copies and one not in times
         }
         arrivals = list(self._lost)
         for logged, rx_ms in times.items():
-            restore = self._restore_that_lost(logged, rx_ms)
-            if restore is not None and (jws := self._find_signed_event(logged.hash)):
-                event = open_event(jws, rx_ms)
-                arrivals.append(FirstArrival(logged.hash, rx_ms, restore, event, jws.payload))
-        replay = Replay(
-            split_into_branches(arrivals),
-            self._tail,
-            self._log.folds,
-            self._new_reentries(arrivals),
-        )
-        return replay.run()
+            if restore := self._restore_that_lost(logged, rx_ms):
+                arrivals += self._read_events([FirstArrival(logged.hash, rx_ms, restore)])
+        branches = split_into_branches(arrivals)
+        outcome = Replayed()
+        try:
+            reentries = self._new_reentries(arrivals)
+            replay = Replay(branches, self._tail, self._log.folds, reentries, outcome)
+            replay.run(list(self._find_delayed_events()))
+        # The log has passed its own replay, so a fault here must not count against it.
+        except _REPLAY_ERRORS as error:
+            frame = traceback.extract_tb(error.__traceback__)[-1]
+            place = f"{'/'.join(Path(frame.filename).parts[-3:])}:{frame.lineno} in {frame.name}"
+            name = type(error).__name__
+            outcome.failure = {"error": name, "place": place, "position": outcome.position}
+        return outcome
 
     def _new_reentries(self, arrivals: Sequence[FirstArrival]) -> Reentries:
         own_hashes = (arrival.hash for arrival in arrivals if arrival.event is not None)
         return Reentries(self._tail, self._log.causes, self._log.is_added_key, own_hashes)
 
-    def _check_own_events(self) -> Repair:
-        """Check without a replay that each lost event is back, with the decision on its receipt."""
+    def _match_returned(self) -> dict[str, Logged]:
+        """Find, without a replay, the entry that stands for each lost event."""
         reentries = self._new_reentries(self._lost)
         returned = {}
         for arrival in self._lost:
@@ -287,80 +225,36 @@ class RepairReview:
                 if reentry := reentries.find(content, arrival.event.rx, logged):
                     reentries.take(reentry)
                     logged = reentry
-            if difference := find_other_decision(arrival.event, arrival.refusal, logged):
-                return self._report(Replayed(difference))
             if logged is not None:
                 returned[arrival.hash] = logged
-        return Repair(self._caveat("repair-not-examined", wording.ONE_OFFICE), returned)
+        return returned
 
-    def _report(self, outcome: Replayed) -> Repair:
-        difference = outcome.difference
-        if difference is None:
-            text = wording.describe_success(len(self._lost_hashes), self._list_moves(outcome))
-        else:
-            text = wording.describe_difference(self._names, difference)
-        if outcome.unfilled:
-            text = join(" ", [text, wording.describe_unfilled(outcome.unfilled)])
-        if difference is None:
-            text = join(" ", [text, wording.KEEP_RECEIPTS])
-            return Repair(self._caveat("repair-replayed", text), outcome.returned)
-        kind = "repair-differs"
-        if isinstance(difference, UnexplainedDecision):
-            kind = "repair-not-replayed"
-        caveat = self._caveat(kind, text, Severity.INCONCLUSIVE, _affected_by(difference))
-        return Repair(caveat, outcome.returned)
-
-    def _list_moves(self, outcome: Replayed) -> list[str]:
-        moves = []
-        for arrival in self._lost:
-            logged = outcome.returned.get(arrival.hash)
-            if arrival.event is None or logged is None or logged.refusal is not None:
-                continue
-            if arrival.event._replace(rx=from_ms(logged.rx_ms)).day != arrival.event.day:
-                moves.append(wording.describe_move(self._names, arrival.event, logged))
-        return moves
-
-    def _not_replayed(self, reason: str) -> Repair:
-        text = wording.describe_obstacle(reason)
-        return Repair(self._caveat("repair-not-replayed", text, Severity.INCONCLUSIVE), {})
-
-    def _request_receipts(self, entries: Sequence[Logged]) -> Repair:
-        # A malformed event names only its key, whose id begins with its office's code.
-        sources = (logged.source or logged.kid.partition("/")[0] for logged in entries)
-        offices = dict.fromkeys(office_name(self._names, source) for source in sources)
-        text = wording.describe_request(offices, [logged.position for logged in entries])
-        return Repair(self._caveat("receipts-needed", text, Severity.INCONCLUSIVE), {})
-
-    def _caveat(
-        self,
-        kind: str,
-        text: str,
-        severity: Severity = Severity.WARNING,
-        affects: tuple[str, ...] = (),
+    def _report(
+        self, outcome: Replayed, obstacle: str | None = None, concerns: tuple[Concern, ...] = ()
     ) -> Caveat:
-        return repair_caveat(kind, self._restores[0].position, text, severity, affects)
+        difference = outcome.difference
+        kind, text = wording.describe_replay(self._names, outcome, obstacle)
+        lead = wording.describe_loss(self._restores, len(self._lost))
+        caveat = loss_caveat(kind, self._restores[0], join(" ", [lead, text]), concerns)
+        fields = [
+            {"path": "/".join(path), "would": str(would), "has": str(has)}
+            for path, would, has in getattr(difference, "fields", ())
+        ]
+        detail = {"lost": len(self._lost), "fields": fields, "failure": outcome.failure}
+        affects = _affected_by(difference) if difference else ()
+        return replace(caveat, severity=Severity.INCONCLUSIVE, affects=affects, detail=detail)
 
 
-def repair_caveat(
-    kind: str,
-    position: int,
-    text: str,
-    severity: Severity = Severity.WARNING,
-    affects: tuple[str, ...] = (),
-) -> Caveat:
-    """Return a finding on the restore at *position*."""
+def loss_caveat(kind: str, restore: Cause, text: str, concerns: tuple[Concern, ...] = ()) -> Caveat:
+    """Return a warning about what a restore lost."""
     vi = in_language(text, Language.VI)
     en = in_language(text, Language.EN)
-    return Caveat(kind, "V18", position, vi, en, affects, severity, summary=text)
+    caveat = Caveat(kind, "V18", restore.position, vi, en, summary=text)
+    return replace(caveat, is_of_loss=True, concerns=concerns)
 
 
 def _affected_by(difference: Difference) -> tuple[str, ...]:
-    if isinstance(difference, OtherState):
-        return affected_results(difference.service, difference.subject)
-    event = difference[0]
-    if isinstance(difference, OtherResult):
-        event = difference.would or difference.has
-    if event is None:
-        return ()
+    event = difference[0] or difference[1]
+    assert isinstance(event, Event)  # noqa: S101 - one of the histories has it
     ballot = getattr(event.data, "ballot", None)
     return affected_results(service_of(event.data.TYPE) or "", event.subject, ballot)
