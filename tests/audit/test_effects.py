@@ -58,7 +58,9 @@ def test_a_resent_opinion_must_still_count(year, audit, time, kind):
     assert audit(operator).kind == kind
 
 
-@pytest.mark.parametrize(("was_extended", "kind"), [(False, NO_DIFFERENCE), (True, "repair-not-replayed")])
+@pytest.mark.parametrize(
+    ("was_extended", "kind"), [(False, NO_DIFFERENCE), (True, "repair-not-replayed")]
+)
 def test_an_uncounted_opinion_is_explained_only_if_the_backup_had_the_closing(
     year, audit, was_extended, kind
 ):
@@ -181,7 +183,7 @@ def test_each_lost_vote_is_entered_again_by_its_unit_and_in_order(year, audit, l
 
 
 def lost_paper_ballot(year):
-    """Return a log that has lost a lowered quota and the whole ballot after it, and the lost events."""
+    """Return a log that has lost a lowered quota and the whole ballot that it forbids, and the lost events."""
     operator = before(year, "11-21 09:00")
     quota = {"title": "co-bo", "quota": 2, "basis": "CV 1"}
     lost = [publish(operator, "BVHTTDL", "ballots.quota-set.v1", quota, "11-21 08:55")]
@@ -201,7 +203,7 @@ def test_a_resent_quota_must_still_precede_its_ballot(year, audit, place, kind):
         operator.record(jws, at(f"11-21 09:31:{second:02}"))
 
     assert operator.entry(quota).is_recorded
-    assert recorded(operator, "outcome-decided")
+    assert bool(recorded(operator, "outcome-decided")) == (kind == DIFFERS)
     assert audit(operator).kind == kind
 
 

@@ -188,6 +188,20 @@ def test_an_extension_from_before_the_loss_is_the_deadline_and_no_reaction(year,
     assert {one["kind"] for one in items} == {"later-day", "no-receipts"}
 
 
+def test_an_extension_in_a_year_that_opened_afterwards_is_not_listed(year, tmp_path):
+    operator = harmless_repair(year)
+    play(operator, "11-16 00:00", "11-17 00:00")
+    data = {"deadline": "registration", "last_day": "2021-04-01", "reason": "Nghỉ Tết"}
+    time = at("11-17 09:00")
+    extension = operator.publisher(AUTHORITY).sign(
+        "thidua.units.deadline-extended.v1", "BVHTTDL/BGPB/2021", data, time=time
+    )
+    operator.record(extension, time)
+
+    assert operator.entry(extension).is_recorded
+    assert Audit(operator, tmp_path).items("extension") == []
+
+
 def test_a_deadline_in_working_days_is_listed_too(year, tmp_path):
     operator, lost = lose(year, "12-10 02:00", "12-11 07:00")
     resend(operator, lost, "12-11 08:00")

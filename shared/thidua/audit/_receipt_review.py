@@ -274,30 +274,24 @@ class ReceiptReview:
             last = max(self.examined_restores, key=lambda restore: restore.position)
             caveat = review.examine(self.list_silent_offices(last))
         self._report(caveat)
-        for loss in self._restored:
-            kind, shown, text, cause = loss
+        for kind, shown, text, cause in self._restored:
+            name = shown.hash
             if caveat.severity is Severity.WARNING:
                 self.passed += 1
-                self._report_resent(loss, returned.get(shown.hash))
+                self._report_resent(name, text, returned.get(name))
             else:
                 self._add_caveat(
-                    kind,
-                    Severity.INCONCLUSIVE,
-                    shown.hash,
-                    *text,
-                    received_ms=shown.rx_ms,
-                    cause=cause,
+                    kind, caveat.severity, name, *text, received_ms=shown.rx_ms, cause=cause
                 )
 
-    def _report_resent(self, loss: _RestoredLoss, standing: Logged | None) -> None:
-        name = loss.shown.hash
+    def _report_resent(self, name: str, text: Bilingual, standing: Logged | None) -> None:
         if standing is None and name not in self._logged:
-            vi = f"{loss.text.vi}; sự kiện không có hiệu lực nên không cần gửi lại"
-            en = f"{loss.text.en}; it had no effect, and need not be resent"
+            vi = f"{text.vi}; sự kiện không có hiệu lực nên không cần gửi lại"
+            en = f"{text.en}; it had no effect, and need not be resent"
             self._add_caveat("event-not-logged", Severity.WARNING, name, vi, en)
             return
-        vi = f"{loss.text.vi}, gửi lại sau khi khôi phục"
-        en = f"{loss.text.en}, resent after a restore"
+        vi = f"{text.vi}, gửi lại sau khi khôi phục"
+        en = f"{text.en}, resent after a restore"
         if standing is not None and standing.hash != name:
             vi += f" (nhập lại ở mục {standing.position})"
             en += f" (entered again as entry {standing.position})"

@@ -19,11 +19,10 @@ class OtherDecision(NamedTuple):
 
 
 class OtherResult(NamedTuple):
-    """A derived event that only one of the histories has, or whose ``fields`` differ. ``position`` is that of ``has``."""
+    """A derived event that only one of the histories has, or whose ``fields`` differ."""
 
     would: Event | None
     has: Event | None
-    position: int | None
     fields: tuple[FieldDifference, ...] = ()
 
 

@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
 
 class Gap(NamedTuple):
-    """The first positions between two receipts, of which the replay's derived events leave ``unexplained`` over."""
+    """The lost positions between two receipts. The replay's derived events fill all but ``unexplained`` of them."""
 
     first: int
     last: int
@@ -48,11 +48,7 @@ class Gap(NamedTuple):
 
 @dataclass(slots=True)
 class Replayed:
-    """
-    The outcome of a replay. It keeps only the first ``difference``, because later ones may be its consequences.
-
-    By an event's hash, ``returned`` has the entry that stands for it, and ``last_days`` its deadline without the loss.
-    """
+    """A replay's first ``difference``, and by an event's hash its entry (``returned``) and its deadline (``last_days``)."""
 
     difference: Difference | None = None
     follows_gap: bool = False
@@ -110,6 +106,7 @@ class Replay:
             self._results.compare_end()
 
     def _report(self, difference: Difference | None) -> None:
+        # Later differences may only be consequences of the first.
         self._outcome.difference = self._outcome.difference or difference
 
     def _note_last_day(self, event: Event) -> None:

@@ -66,11 +66,11 @@ class Results:
             self._restated[series_of(would)] = would
             return NO_HASH
         if not (waiting := self._unmatched[series_of(would)]):
-            self._report(OtherResult(would, None, None))
+            self._report(OtherResult(would, None))
             return NO_HASH
-        position, has = self._read(waiting.popleft())
+        has = self._read(waiting.popleft())
         if fields := _compare_content(would, has):
-            self._report(OtherResult(would, has, position, fields))
+            self._report(OtherResult(would, has, fields))
         return has.hash
 
     def note_replayed(self, event: Event) -> None:
@@ -89,13 +89,12 @@ class Results:
             if waiting and word not in _RESTATED
         ]
         if left:
-            position, has = min(left, key=lambda pair: pair[0] or self._tail.size + 1)
-            self._report(OtherResult(None, has, position))
+            self._report(OtherResult(None, min(left, key=lambda event: event.rx)))
         for item, last_hash in self._replayed_items.items():
             if self._logged_items[item] == last_hash:
                 continue
-            would = self._recorded_event(last_hash)
-            has = self._recorded_event(self._logged_items[item])
+            would = self._read(self._tail.by_hash[last_hash].position)
+            has = self._read(self._tail.by_hash[self._logged_items[item]].position)
             if fields := _compare_content(would, has):
                 self._report(OtherVersion(would, has, fields))
         for series in dict.fromkeys([*self._restated, *self._unmatched]):
@@ -104,26 +103,20 @@ class Results:
 
     def _compare_last_statements(self, series: Series, field: str) -> None:
         would = self._restated.get(series)
-        position, has = None, None
-        if waiting := self._unmatched[series]:
-            position, has = self._read(waiting[-1])
+        waiting = self._unmatched[series]
+        has = self._read(waiting[-1]) if waiting else None
         findings = [(one and getattr(one.data, field)) or None for one in (would, has)]
         if fields := tuple(find_differences(findings[0], findings[1], (field,))):
-            self._report(OtherResult(would, has, position, fields))
+            self._report(OtherResult(would, has, fields))
 
     def _note_due(self, event: Event) -> str:
         self._unmatched[series_of(event)].append(event)
         return event.hash
 
-    def _read(self, place: int | Event) -> tuple[int | None, Event]:
-        if not isinstance(place, int):
-            return None, place
-        event = self._tail.event_at(place)
+    def _read(self, place: int | Event) -> Event:
+        event = self._tail.event_at(place) if isinstance(place, int) else place
         assert event is not None  # noqa: S101 - the tail has indexed it by its data
-        return place, event
-
-    def _recorded_event(self, name: str) -> Event:
-        return self._read(self._tail.by_hash[name].position)[1]
+        return event
 
 
 def _note_item(event: Event, last_hashes: dict[tuple[str, ...], str]) -> None:

@@ -130,16 +130,17 @@ class RepairReview:
             return wording.NEEDS_JUDGES
         if self._log.authentic.origin.startswith("sandbox/"):
             return wording.SANDBOX
-        for loss in self._losses:
-            if self._find_signed_event(loss.hash) is None:
-                return wording.describe_bare_receipt(loss.rx_ms)
+        if not all(self._find_signed_event(loss.hash) for loss in self._losses):
+            return wording.BARE_RECEIPT
         resent = filter(None, (self._tail.by_hash.get(one.hash) for one in self._lost))
         end = max([self._restores[-1].position, *(one.position for one in resent)])
-        for logged in self._tail.by_hash.values():
-            is_correction = logged.word == ClockCorrected.word() and logged.refusal is None
-            if is_correction and logged.position <= end:
-                return wording.CLOCK_CORRECTED
-        if any(one.event and isinstance(one.event.data, ClockCorrected) for one in self._lost):
+        words = [
+            one.word
+            for one in self._tail.by_hash.values()
+            if one.position <= end and not one.refusal
+        ]
+        words += [one.event.data.word() for one in self._lost if one.event]
+        if ClockCorrected.word() in words:
             return wording.CLOCK_CORRECTED
         return None
 
@@ -147,10 +148,8 @@ class RepairReview:
         """Yield the offices' entries after the backup that no receipt shows to have been lost."""
         shown = {loss.hash for loss in self._losses}
         for logged in self._tail.by_hash.values():
-            is_announcement = logged.word == LogRestored.word()
-            if not (
-                logged.hash in shown or is_announcement or logged.source.startswith("/services/")
-            ):
+            is_of_office = logged.word != LogRestored.word() and "/services/" not in logged.source
+            if is_of_office and logged.hash not in shown:
                 yield logged
 
     def _find_delayed_events(self) -> Iterator[Event]:
@@ -195,9 +194,9 @@ class RepairReview:
             if restore := self._restore_that_lost(logged, rx_ms):
                 arrivals += self._read_events([FirstArrival(logged.hash, rx_ms, restore)])
         branches = split_into_branches(arrivals)
+        reentries = self._new_reentries(arrivals)
         outcome = Replayed()
         try:
-            reentries = self._new_reentries(arrivals)
             replay = Replay(branches, self._tail, self._log.folds, reentries, outcome)
             replay.run(list(self._find_delayed_events()))
         # The log has passed its own replay, so a fault here must not count against it.

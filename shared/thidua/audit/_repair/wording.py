@@ -55,6 +55,9 @@ SANDBOX: Final = both(
 CLOCK_CORRECTED: Final = both(
     "đồng hồ của sổ bị lùi lại trong lúc đó", "the log's clock was set back in the meantime"
 )
+BARE_RECEIPT: Final = both(
+    "có biên nhận không kèm theo sự kiện đã ký", "a receipt came without the signed event"
+)
 ONE_OFFICE: Final = both(
     "Các sự kiện bị mất của các biên nhận này đã trở lại sổ. Kết quả vẫn có thể đã thay đổi; hãy giữ các biên nhận cho người kiểm tra.",
     "The lost events of these receipts are back in the log. Results may still have changed, so keep the receipts for the auditor.",
@@ -64,8 +67,8 @@ _NO_DIFFERENCE: Final = both(
     "The replay found no difference, but it cannot see events without receipts, or the effect of people's reactions.",
 )
 _DIFFERENCE: Final = both(
-    "Việc xét lại TÌM THẤY KHÁC BIỆT sau đây và không tìm tiếp. {0}",
-    "The replay FOUND THIS DIFFERENCE, and looked no further. {0}",
+    "Với các biên nhận hiện có, việc xét lại TÌM THẤY KHÁC BIỆT sau đây và không tìm tiếp. {0}",
+    "With these receipts, the replay FOUND THIS DIFFERENCE, and looked no further. {0}",
 )
 _OBSTACLE: Final = both(
     "Không xét lại được, vì {0}; các thời hạn và các mục không có biên nhận có thể chưa được nêu.",
@@ -91,12 +94,6 @@ def describe_loss(restores: Sequence[Cause], count: int) -> str:
         "The log was restored at {0}; lost events that the receipts show: {1}.",
     )
     return fill(sentence, list_some([format_time(one.restored_ms) for one in restores]), count)
-
-
-def describe_bare_receipt(rx_ms: int) -> str:
-    time = format_time(rx_ms)
-    vi = f"biên nhận lúc {time} không kèm theo sự kiện đã ký"
-    return both(vi, f"the receipt of {time} came without the signed event")
 
 
 def describe_replay(
@@ -147,7 +144,7 @@ def _describe_difference(names: Mapping[str, str], difference: Difference) -> st
 
 
 def _describe_result(names: Mapping[str, str], difference: OtherResult) -> str:
-    would, has, _, fields = difference
+    would, has, fields = difference
     event = has or would
     assert event is not None  # noqa: S101 - one of the histories has it
     about = filter(None, map(vars(event.data).get, ("ballot", "title", "name", "unit")))
@@ -182,8 +179,7 @@ def _describe_fields(
 
 
 def _name_event(names: Mapping[str, str], event: Event) -> str:
-    who = event.onbehalfof or event.source
-    return describe_event(names, who, event.data.TYPE, to_ms(event.rx))
+    return describe_event(names, event.onbehalfof or event.source, event.data.TYPE, to_ms(event.rx))
 
 
 def name_type(event: Event) -> str:
@@ -202,10 +198,10 @@ def format_value(names: Mapping[str, str], value: object, codes: str = "") -> st
     match value:
         case tuple() | list() if value:
             return join(", ", (format_value(names, one, codes) for one in value))
-        case None | () | False:
-            return both("không", "none" if value is not False else "no")
-        case True:
-            return both("có", "yes")
+        case bool():
+            return both("có", "yes") if value else both("không", "no")
+        case None | ():
+            return both("không có", "none")
         case datetime():
             return format_time(to_ms(value))
         case date():
