@@ -284,8 +284,8 @@ def outcomes_of_both_verifiers(operator, folder):
 @pytest.mark.parametrize(
     ("restored", "logged", "expected"),
     [
-        ("03-24 12:00", "03-24 13:00", ("warning", 9)),
-        ("03-24 12:00", "03-24 10:00", ("warning", 9)),
+        ("03-24 12:00", "03-24 13:00", ("not checked", 9)),
+        ("03-24 12:00", "03-24 10:00", ("not checked", 9)),
         ("12-31 12:00", "03-24 13:00", ("fails", 4)),
         ("03-24 09:30", "03-24 13:00", ("fails", 4)),
     ],
@@ -322,7 +322,7 @@ def test_a_resent_event_may_be_refused_as_it_would_have_been(year, tmp_path, was
     operator.record(too_early, IN_TIME)
 
     assert not operator.entry(too_early).is_recorded
-    assert outcomes_of_both_verifiers(operator, tmp_path) == ("warning", 9)
+    assert outcomes_of_both_verifiers(operator, tmp_path) == ("not checked", 9)
 
 
 def test_arrival_times_are_not_checked_without_the_rules(year, tmp_path):
