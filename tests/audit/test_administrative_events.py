@@ -27,6 +27,7 @@ from tests.audit.dishonest import HonestYear, Operator, Sent, at, payload
 from tests.audit.resending import lose_since, publish
 from tests.support.seeds import seeds
 from thidua.clock import from_ms, to_ms
+from thidua.contracts.units import LogRestored
 from thidua.signing import parse_jws
 
 [SEED] = seeds(1)
@@ -238,6 +239,19 @@ def add_after(tampered, builder, random, *, is_between):
     return operator, office
 
 
+def has_lost_only_checkpoints_after_a_backup(operator):
+    """Return whether the only exception applies: without receipts, a restore explains the checkpoints that followed its backup."""
+    if operator.raw[: len(operator.witnessed)] == operator.witnessed:
+        return False
+    for entry in operator.entries():
+        event = payload(entry.jws.decode()) if entry.is_recorded else {}
+        if event.get("type") == LogRestored.TYPE:
+            kept = min(event["data"]["position"], entry.position - 1)
+            if operator.witnessed[:kept] == operator.raw[:kept]:
+                return True
+    return False
+
+
 def test_every_administrative_event_has_a_builder():
     topics = (log.TOPIC, signing_keys.TOPIC, invitations.TOPIC, takedowns.TOPIC)
 
@@ -265,9 +279,11 @@ def test_no_administrative_event_turns_a_finding_into_a_pass(
     with_event = verify(operator)
 
     assert office.published >= set(builder.types)
-    for evidence in ("alone", "with receipts"):
+    for evidence, kept in (("alone", []), ("with receipts", operator.kept)):
         reports = with_event[evidence]
         for before, after in zip(without_event[evidence], reports, strict=True):
             record_property("exit codes", f"{before.exit_code} to {after.exit_code}")
-            assert after.exit_code or not before.exit_code, f"false pass {evidence}: {reports}"
+            if before.exit_code and not after.exit_code:
+                is_excused = not kept and has_lost_only_checkpoints_after_a_backup(operator)
+                assert is_excused, f"false pass {evidence}: {reports}"
         assert not reports.disagreements(), f"{evidence}: {reports}"
