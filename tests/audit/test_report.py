@@ -87,7 +87,7 @@ def test_a_second_audit_reports_a_site_that_does_not_continue_the_kept_copy(copy
             url, fingerprint, tmp_path / "out", policy=tmp_path / "out/policy.txt"
         )
     assert (passed.exit_code, failed.exit_code) == (0, 4)
-    assert "không kết quả nào thay đổi" in parts(passed)["VII"]
+    assert "không ghi thay đổi nào sau hội nghị" in parts(passed)["VII"]
     assert "KHÔNG ĐÚNG" in parts(failed)["I"]
 
 

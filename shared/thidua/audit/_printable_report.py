@@ -543,7 +543,7 @@ def _add_changes(page: _Page, found: Verified) -> None:
             state = both("chưa họp bình xét.", "no conference has decided anything yet.")
             page.add("p", concat(year.name, ": ", state))
         elif not year.changes:
-            state = both("không kết quả nào thay đổi.", "no result changed.")
+            state = both("sổ không ghi thay đổi nào sau hội nghị.", "no later change is recorded.")
             page.add("p", concat(year.name, ": ", state))
         for change in year.changes or ():
             _add_change(page, change)

@@ -47,6 +47,7 @@ _LOSS_SHOWN = both(
     "CHƯA THỂ KẾT LUẬN: sổ từng bị mất một phần; người kiểm tra cần xem xét ảnh hưởng.",
     "No conclusion: a restore lost a part of the log, and the auditor must weigh the effect.",
 )
+_DIFFERS = both(" ĐÃ TÌM THẤY KHÁC BIỆT.", " A DIFFERENCE WAS FOUND.")
 _PAPER_GROUPS = {
     "different": both("khác sổ", "different from the log's"),
     "overtaken": both("không còn phù hợp với sổ", "overtaken by the log"),
@@ -96,7 +97,8 @@ def verdict_paragraphs(verified: Verified) -> list[str]:
     losses = [concat(lead, ": ", caveat.summary) for caveat in verified._losses]
     log = [_judge_log(verified)]
     if verified._log_verdict is Verdict.HOLDS and not verified.holds:
-        log.insert(0, _LOSS_SHOWN)
+        differs = any(caveat.kind == "repair-differs" for caveat in verified._losses)
+        log.insert(0, concat(_LOSS_SHOWN, _DIFFERS if differs else ""))
     return [*name_disputed_papers(verified), *log, *losses, *_count_papers(verified)]
 
 

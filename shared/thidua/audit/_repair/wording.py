@@ -63,11 +63,11 @@ ONE_OFFICE: Final = both(
     "The lost events of these receipts are back in the log. Results may still have changed, so keep the receipts for the auditor.",
 )
 _NO_DIFFERENCE: Final = both(
-    "Việc xét lại không tìm thấy khác biệt, nhưng không phát hiện được sự kiện thiếu biên nhận hay ảnh hưởng của cách xử lý sự cố.",
+    "Việc xét lại không tìm thấy khác biệt, nhưng kết quả vẫn có thể đã khác, vì cách này không có khả năng phát hiện sự kiện thiếu biên nhận hay ảnh hưởng của cách xử lý sự cố.",
     "The replay found no difference, but it cannot see events without receipts, or the effect of people's reactions.",
 )
 _DIFFERENCE: Final = both(
-    "Với các biên nhận hiện có, việc xét lại TÌM THẤY KHÁC BIỆT sau đây và không tìm tiếp. {0}",
+    "Với các biên nhận hiện có, việc xét lại TÌM THẤY KHÁC BIỆT sau đây và dừng tại đó, chưa xét phần sau. {0}",
     "With these receipts, the replay FOUND THIS DIFFERENCE, and looked no further. {0}",
 )
 _OBSTACLE: Final = both(
