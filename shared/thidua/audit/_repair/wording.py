@@ -63,8 +63,8 @@ ONE_OFFICE: Final = both(
     "The lost events of these receipts are back in the log. Results may still have changed, so keep the receipts for the auditor.",
 )
 _NO_DIFFERENCE: Final = both(
-    "Việc xét lại không tìm thấy khác biệt, nhưng kết quả vẫn có thể đã khác, vì cách này không có khả năng phát hiện sự kiện thiếu biên nhận hay ảnh hưởng của cách xử lý sự cố.",
-    "The replay found no difference, but it cannot see events without receipts, or the effect of people's reactions.",
+    "Việc xét lại không tìm thấy khác biệt, nhưng kết quả vẫn có thể đã khác, vì cách này không có khả năng phát hiện sự kiện thiếu biên nhận hay ảnh hưởng của việc gia hạn, nhập lại, và không so các ghi chú trễ hạn.",
+    "The replay found no difference, but it cannot see events without receipts, or the effect of people's reactions, and compares no marks of lateness.",
 )
 _DIFFERENCE: Final = both(
     "Với các biên nhận hiện có, việc xét lại TÌM THẤY KHÁC BIỆT sau đây và dừng tại đó, chưa xét phần sau. {0}",
