@@ -95,7 +95,11 @@ def _back_up_and_rotate(machine):
     oldest = folder.names()[0]
     warning = describe_newer_backup(folder.path / str(oldest), folder.read_manifest(oldest))
     assert f"reaches entry {position}." in warning, warning
-    assert (folder.path / str(newest) / "configuration" / "founded.json").stat().st_nlink > 1
+    # An SMB client's count of a file's links can be out of date, so the files themselves are compared.
+    records = [
+        folder.path / str(name) / "configuration" / "founded.json" for name in folder.names()
+    ]
+    assert len({path.stat().st_ino for path in records}) == 1, records
     succeeded(machine.as_operator("backup", machine.point / "manual"))
 
 
