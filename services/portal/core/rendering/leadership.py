@@ -18,5 +18,5 @@ def leadership_context(read: ReadSnapshot, cycle: str) -> dict[str, Any]:
     return {
         "seats": seats,
         "led": acting_officers(read, cycle),
-        "vacancies": vacancies(seats),
+        "vacancies": vacancies(read, cycle, seats),
     }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from dataclasses import replace
+from datetime import timedelta
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.documents.blocks import BulletList, Heading, Paragraph, Subheading
@@ -36,6 +37,7 @@ from services.reporting.projections.conference.attendance import whole_conferenc
 from services.reporting.projections.conference.conference_records import read_vote_records
 from services.reporting.projections.conference.conferences import conferences, list_conferences
 from services.reporting.projections.log.corrections import item_events
+from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.scoring.ranking import Ranking, find_ranking
 from services.reporting.projections.voting.ballot_queries import (
@@ -229,11 +231,15 @@ def _attendance_blocks(
             f"Danh sách trên được ghi sau khi biểu quyết; đã có {voters} đơn vị biểu quyết"
         )
     presiding = f", {data.unit_full_name(conference.presiding)}" if conference.presiding else ""
+    officers = data.officers
+    # The day's officers include the chair whom this meeting elected, who did not open it as such.
+    if any(one.about == "chair" and one.for_year in {None, data.year} for one in ballots):
+        officers = acting_officers(data.read, data.cycle, data.document_date - timedelta(days=1))
     if conference.chair_absent:
         presiding += f" ({data.apply_cluster_terms('thay Cụm trưởng')}: {conference.chair_absent})"
-    elif conference.presiding == data.officers.chair and data.officers.is_deputising:
+    elif conference.presiding == officers.chair and officers.is_deputising:
         presiding += data.apply_cluster_terms(", Cụm phó")
-    elif conference.presiding == data.officers.chair:
+    elif conference.presiding == officers.chair:
         presiding += data.apply_cluster_terms(", Cụm trưởng")
     if guests := data.details.line("dai-bieu", "Đại biểu mời", ""):
         lines.append(f"Đại biểu mời: {guests}")

@@ -237,7 +237,7 @@ class CycleView:
 
     @property
     def vacancies(self) -> list[Vacancy]:
-        return vacancies(self.seats)
+        return vacancies(self.request.read, self.cycle, self.seats)
 
     def appointment_path(self, seat: Seat) -> str | None:
         """Return where the user can appoint a unit to a seat, below its desk."""

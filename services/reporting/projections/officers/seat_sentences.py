@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple, assert_never
 
+from services.reporting.projections.voting.ballots import ballots
 from thidua._language import Bilingual
+from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+    from services.reporting.snapshot import ReadSnapshot
     from thidua.deciding._seats import Seat
 
 
@@ -20,12 +23,21 @@ class Vacancy(NamedTuple):
     duty: Bilingual | None
 
 
-def vacancies(seats: Iterable[Seat]) -> list[Vacancy]:
+def vacancies(read: ReadSnapshot, cycle: str, seats: Iterable[Seat]) -> list[Vacancy]:
     return [
-        Vacancy(seat, cause, describe_duty(seat))
+        Vacancy(seat, cause, _describe_progress(read, cycle, seat) or describe_duty(seat))
         for seat in seats
         if (cause := describe_cause(seat))
     ]
+
+
+def _describe_progress(read: ReadSnapshot, cycle: str, seat: Seat) -> Bilingual | None:
+    """Return the words for a by-election that is under way, so that nobody is asked to hold it again."""
+    year = Frame(cycle).year
+    running = read.rows(ballots, cycle=cycle, about=seat.office, state="open")
+    if seat.awaits("election") and any(row["for_year"] in {None, year} for row in running):
+        return Bilingual("đang tổ chức bầu bổ sung", "is holding a by-election")
+    return None
 
 
 def describe_cause(seat: Seat) -> Bilingual | None:

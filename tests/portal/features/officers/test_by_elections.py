@@ -78,6 +78,37 @@ async def milestones(year):
     return {one["milestone"] for one in await year.authority.api("milestones")}
 
 
+async def test_the_minutes_do_not_call_the_deputy_chair_at_the_meeting_that_elects_it(year):
+    year.end_term("chair", "AA")
+    year.wait(7)
+    meet(year)
+    vote(year, "BB")
+    year.send(b.ConferenceClosed(conference="hop"), "BB")
+
+    minutes = await year.text(f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/hop")
+    presiding = minutes.partition("4. Chủ trì:")[2].partition("5. Thư ký")[0]
+    assert presiding.strip().endswith("Cụm phó.")
+
+
+async def test_nobody_is_asked_to_hold_a_by_election_that_is_under_way(year):
+    year.end_term("chair", "AA")
+    meet(year)
+    assert "cần tổ chức bầu bổ sung" in await year.text("/ban-lam-viec/BB")
+    opened = b.BallotOpened(
+        ballot="bau",
+        conference="hop",
+        about="chair",
+        mode="roll-call",
+        nominees=("CC",),
+        for_year=LAST_YEAR,
+        closes=real_now().replace(microsecond=0) + timedelta(hours=1),
+    )
+    year.send(opened, "BB")
+
+    for path in ("/ban-lam-viec/BB", f"/nam/{CYCLE}"):
+        assert "đang tổ chức bầu bổ sung" in await year.text(path)
+
+
 async def test_a_by_election_neither_ends_nor_replaces_the_year_end_conference(year):
     year.end_term("chair", "AA")
     meet(year)
