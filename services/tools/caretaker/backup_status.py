@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from services.tools.backup.destination import WrongFolderError, is_confirmed
+from services.tools.backup.retention import BackupName, oldest_first
 from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.caretaker.backup_rules import assess_backups, warn_of_retention
 from services.tools.caretaker.backup_state import (
@@ -23,6 +24,7 @@ from services.tools.caretaker.backup_state import (
 from services.tools.caretaker.extra_rules import last_duration, pause_after_backup
 from services.tools.caretaker.uncopied import last_copied_position, last_copy_time
 from services.tools.operations.health.backup_report import (
+    LATEST_GONE,
     STATE_UNKNOWN,
     BackupReport,
     ExtraBackups,
@@ -132,12 +134,28 @@ def _read_report(
             "có mục chỉ nằm ở máy này đã hơn một giờ, vì bản sao lưu bổ sung không ra được khỏi máy",
             "entries have been only on this machine for over an hour, because no extra backup has left it",
         )
+    warnings = report.warnings | _read_retention_warnings(scheduler, schedule, now)
+    if report.latest is None and (remaining := _find_newest_backup(scheduler, schedule, now)):
+        warnings.pop("no-backup-yet", None)
+        warnings[LATEST_GONE] = both(
+            f"không còn thấy bản sao lưu gần nhất (bị xóa hoặc đổi tên); bản mới nhất còn lại là {remaining}, và hệ thống sẽ tự sao lưu lại",
+            f"the latest backup is gone (deleted or renamed); the newest that remains is {remaining}, and a new one will be made",
+        )
     changes = {
         "problems": problems,
-        "warnings": report.warnings | _read_retention_warnings(scheduler, schedule, now),
+        "warnings": warnings,
         "extra": _read_extra_backups(scheduler, schedule),
     }
     return report.model_copy(update=changes)
+
+
+def _find_newest_backup(
+    scheduler: BackupScheduler, schedule: Schedule, now: datetime
+) -> BackupName | None:
+    if not schedule.tasks:
+        return None
+    names = oldest_first(BackupFolder(scheduler.settings.require_backup_dir()).names(), now)
+    return next((name for name in reversed(names) if name.series == schedule.series), None)
 
 
 def _read_shortage(scheduler: BackupScheduler) -> str | None:

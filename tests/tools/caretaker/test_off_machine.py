@@ -193,6 +193,16 @@ async def test_a_mount_that_refuses_to_be_read_is_not_called_missing(machine):
     assert "password or rights" in machine.report.problems["backup-state"]
 
 
+async def test_a_renamed_latest_backup_does_not_hide_the_earlier_ones(machine):
+    [earlier] = machine.backups.names()
+    await machine.tasks_after(days=1)
+    (machine.folder / machine.report.latest.folder).rename(machine.folder / "giữ lại")
+    report = await health_report(machine)
+    assert not report.never_backed_up
+    assert f"the newest that remains is {earlier}" in " ".join(report.warnings)
+    assert "no-backup-yet" not in machine.report.warnings
+
+
 async def test_a_withdrawn_folder_is_used_again_and_counts_as_local(machine):
     unmount(machine)
     assert "THIDUA_BACKUP_DIR" in machine.command("withdraw-folder").output

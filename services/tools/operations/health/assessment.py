@@ -15,6 +15,7 @@ from typing import Any, Final, Literal
 from services.access.mode import Mode
 from services.tools.operations.health.backup_marker import BackupMarker
 from services.tools.operations.health.backup_report import (
+    LATEST_GONE,
     STATE_UNKNOWN,
     BackupReport,
     ExtraBackups,
@@ -340,7 +341,8 @@ def assess_health(
         backup=now.backup if scheduled is None else Backup.from_marker(scheduled.latest),
         never_backed_up=scheduled is not None
         and scheduled.latest is None
-        and STATE_UNKNOWN not in scheduled.problems,
+        and STATE_UNKNOWN not in scheduled.problems
+        and LATEST_GONE not in scheduled.warnings,
         extra_backups=extra_backups,
         uncopied=uncopied,
         commit_point=commit_point,

@@ -11,6 +11,8 @@ from services.tools.operations.health.backup_marker import BackupMarker
 
 STATE_UNKNOWN: Final = "backup-state"
 """The key of the problem that the backup folder cannot be read, so that nothing is known about the backups."""
+LATEST_GONE: Final = "latest-backup-gone"
+"""The key of the warning that the latest backup has disappeared, while earlier ones remain."""
 
 
 @dataclass(frozen=True, slots=True)

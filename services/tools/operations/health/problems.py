@@ -50,8 +50,8 @@ REMEDIES: Final[dict[Kind, str]] = {
     ),
     "backup": (
         both(
-            "Đọc nhật ký của caretaker, kiểm tra chỗ trống, và xem nơi lưu bản sao đã được gắn, còn kết nối được không.",
-            "Read the caretaker's log, and check the free space and that the backup destination is mounted and reachable.",
+            "Chạy lệnh xem tình trạng (status) để biết nguyên nhân và cách khắc phục. Kiểm tra nơi lưu bản sao còn chỗ trống, đã được gắn và còn ghi được không.",
+            "Run the status command for the cause and the remedy. Check that the backup destination has free space, and is mounted and writable.",
         )
     ),
     "certificate": both("Gia hạn chứng thư TLS.", "Renew the TLS certificate."),
