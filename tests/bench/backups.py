@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 from typing import TYPE_CHECKING, Final, NamedTuple
-from unittest.mock import patch
+
+import pytest
 
 from services.tools.backup.rotation import KEPT_EXTRAS
 from tests.bench.hall_backups import measure_hall_with_backup, waiting_halls
@@ -51,9 +52,9 @@ def measure_provinces(report: Report, folder: Path, sizes: Sizes) -> None:
     cpu_seconds = []
     for factor in (1, LARGER):
         data = folder / f"province-{factor}"
-        # The first start on the larger log builds its read models for several minutes.
-        patience = patch.object(waiting, "PATIENCE", factor * waiting.PATIENCE)
-        with patience, S3Server(folder / f"store-{factor}") as store:
+        with pytest.MonkeyPatch.context() as patch, S3Server(folder / f"store-{factor}") as store:
+            # The first start on the larger log builds its read models for several minutes.
+            patch.setattr(waiting, "PATIENCE", factor * waiting.PATIENCE)
             cpu_seconds.append(
                 measure_province(
                     report,

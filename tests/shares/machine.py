@@ -7,9 +7,9 @@ import subprocess
 import sys
 from contextlib import contextmanager
 from dataclasses import dataclass
-from unittest.mock import patch
 
 import httpx
+import pytest
 import yaml
 
 from services.tools.caretaker.backup_folder import BackupFolder
@@ -84,7 +84,6 @@ class Machine:
             words = [*as_container("caretaker"), PROGRAM]
         program.write_text(f'#!/bin/sh\ncd {machine.work} && exec {shlex.join(words)} "$@"\n')
         program.chmod(0o755)
-        environment = {"HOME": str(machine.work), "THIDUA_LANGUAGE": "en"}
         machine.mount()
         try:
             for path in machine.point.iterdir():
@@ -92,11 +91,10 @@ class Machine:
             if machine.is_compose:
                 prepare = [sys.executable, "-c", PREPARE, machine.backups.path]
                 subprocess.run([*as_container("provision"), *prepare], check=True)
-            with (
-                patch.object(running, "THIDUA", str(program)),
-                patch.dict(os.environ, environment),
-                machine.served,
-            ):
+            with pytest.MonkeyPatch.context() as patch, machine.served:
+                patch.setattr(running, "THIDUA", str(program))
+                patch.setenv("HOME", str(machine.work))
+                patch.setenv("THIDUA_LANGUAGE", "en")
                 yield machine
         finally:
             if machine.point.is_mount():

@@ -4,7 +4,8 @@ import json
 import shutil
 import time
 from datetime import timedelta
-from unittest.mock import patch
+
+import pytest
 
 from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.backup.retention import BackupName
@@ -63,7 +64,9 @@ def _problems(machine):
 
 def _wait(look, what):
     """Wait for longer than other tests, and ask less often, because a machine with such mounts may be an emulated one."""
-    with patch.multiple(waiting, PATIENCE=600, MOST_PAUSE=2):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(waiting, "PATIENCE", 600)
+        patch.setattr(waiting, "MOST_PAUSE", 2)
         return waiting.wait_until(look, what)
 
 

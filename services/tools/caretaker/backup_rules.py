@@ -156,7 +156,7 @@ def assess_backups(
         warnings["no-backup-yet"] = with_commands(
             both(
                 "thư mục sao lưu chưa có bản nào của máy này; làm ngay",
-                "the backup folder has no backup of this machine yet; to make one now",
+                "the backup folder has no backup of this machine yet; to back up now",
             )
             + ":",
             installation.command(Suggestion.RUN_BACKUPS),
