@@ -49,6 +49,7 @@ NOT_RUN: Final = {
     "make -C ~/thidua server": "it is for thidua serve",
     "thidua log authority-keys": "a command's name",
     "thidua backups delete-series": "a command's name",
+    "thidua backups try-folder": "a command's name",
     "thidua outbox flush": "a publisher's command, which needs its key and outbox",
     "thidua keygen door.pem --kid services/door-2 --owner /services/door --origin ORIGIN": "for a door that runs outside Compose and thidua serve",
     "thidua key register": "a command's name; the authority runs it with its own key",
@@ -57,6 +58,7 @@ NOT_RUN: Final = {
     "deploy/admin log invite --revoke KEY": "it needs a stolen key",
     "docker compose": "a command's name",
     "docker image rm": "a command's name",
+    "sudo mount /mnt/nas": "it needs a NAS; tests/shares/machine.py mounts one",
     "sudo chcon -R -t container_file_t deploy": "it needs SELinux",
     "docker compose down -v": "what nobody may do",
 }

@@ -46,7 +46,9 @@ class Share:
     def options_in_manual(self):
         """Return the options of the manual's mount line, without the credentials."""
         lines = (ROOT / "docs" / "backup.md").read_text(encoding="utf-8").splitlines()
-        [fields] = (line.split() for line in lines if f" /mnt/nas {self.kind} " in line)
+        [fields] = (
+            line.split("`")[1].split() for line in lines if f" /mnt/nas {self.kind} " in line
+        )
         return ",".join(one for one in fields[3].split(",") if not one.startswith("credentials="))
 
 
