@@ -415,7 +415,7 @@ def confirm_copy(
 
 app.command("confirm-folder")(confirm_folder)
 app.command("withdraw-folder")(withdraw_folder)
-app.command("try-folder", hidden=True)(try_as_caretaker)
+app.command("try-folder")(try_as_caretaker)
 
 
 def _refuse_placeholder(folder: Path) -> None:

@@ -117,8 +117,10 @@ def confirm_folder(
         )
 
 
+# Under Compose, the caretaker is another user than the operator, so it tries the folder too.
+@command_help("Ghi thử vào thư mục sao lưu, không ghi nhận gì.")
 def try_as_caretaker(home: Home = HOME) -> None:
-    """Try the backup folder without confirming it. Under Compose, the caretaker is another user than the operator."""
+    """Try the backup folder without confirming it."""
     with exit_on_error():
         settings = BackupScheduleSettings.from_environment()
         reach(settings.require_backup_dir(), lambda: _try_mount(settings, home), TRIAL_SECONDS)
