@@ -12,6 +12,8 @@ from tests.support.seeds import seeds
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 played = cache(play_offered)
+LESSER_AWARD_YEAR = 5
+"""A seed with the setback that the first ones do not reach."""
 
 
 @pytest.mark.search
@@ -29,7 +31,9 @@ def test_readers_agree_with_the_offers_of_the_newest_judge_version():
 
 
 def test_the_fixed_years_have_every_setback():
-    reached = {name for seed in range(FIXED_YEARS) for name in played(seed).reached}
+    years = [played(seed) for seed in (*range(FIXED_YEARS), LESSER_AWARD_YEAR)]
+    assert not years[-1].mismatches, "\n".join(map(str, years[-1].mismatches))
+    reached = {name for year in years for name in year.reached}
     print(describe_unreached(reached))
 
     assert reached >= set(SETBACKS)

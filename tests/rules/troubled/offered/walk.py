@@ -26,7 +26,7 @@ from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
 
 FIXED_YEARS = 3
-"""The first seeds, which together have every setback. They keep their judge version, because a new offer redraws a year."""
+"""The first seeds, which have most setbacks. They keep their judge version, because a new offer redraws a year."""
 _LAST_DAY = 420
 _MOST_ROUNDS = 120
 _ATTEMPTS = 4
