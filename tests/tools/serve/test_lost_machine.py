@@ -7,7 +7,7 @@ import shutil
 import signal
 import subprocess
 import sys
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from types import SimpleNamespace
 
 import psutil
@@ -44,6 +44,28 @@ caretaker.BACKUP_POLL_SECONDS = 0.1
 app()
 """
 """The real caretaker, without its two minutes' wait for the services."""
+PAUSING_TASK = """
+import os, signal, sys
+from services.tools.backup import create
+from services.tools.caretaker import backup_tasks
+
+copy = create.copy_archive_files
+
+def copy_and_pause(*arguments):
+    copy(*arguments)
+    if sys.argv[1] == "extra-backup":
+        os.kill(os.getpid(), signal.SIGSTOP)
+
+create.copy_archive_files = copy_and_pause
+sys.exit(backup_tasks.main())
+"""
+"""The real task, which stops in the middle of an extra backup. That moment is too short to catch from outside."""
+PAUSING_CARETAKER = f"""
+from services.tools.caretaker import task_process
+
+task_process.TASK_COMMAND = {(sys.executable, "-c", PAUSING_TASK)!r}
+{QUICK_CARETAKER}
+"""
 
 
 def prepare_year(release, served):
@@ -58,12 +80,12 @@ def prepare_year(release, served):
 
 
 @contextmanager
-def running_caretaker(served):
+def running_caretaker(served, program=QUICK_CARETAKER):
     """Run a caretaker that backs up at once, and yield its process and its address."""
     port = free_port()
     environment = os.environ | service_environment(DataFolder(served.data))
     environment |= {"THIDUA_BACKUP_HOURS": "24", "THIDUA_BACKUP_EXTRA_MINUTES": "0.01"}
-    command = [sys.executable, "-c", QUICK_CARETAKER, "run", "caretaker", "--port", str(port)]
+    command = [sys.executable, "-c", program, "run", "caretaker", "--port", str(port)]
     with subprocess.Popen(command, env=environment, start_new_session=True) as process:
         try:
             yield psutil.Process(process.pid), f"http://127.0.0.1:{port}"
@@ -147,12 +169,12 @@ def test_a_report_and_its_file_are_restored_from_the_bucket_and_the_keys_alone(
         assert download.read_bytes() == content
 
 
-def freeze_task(caretaker, folder):
-    """Stop the caretaker's task while its backup is unfinished, and return the task's process."""
-    wait_until(lambda: any(folder.glob(".work/*/archive")), "an unfinished backup")
-    [task] = caretaker.children()
-    task.suspend()
-    return task
+def paused_task(caretaker):
+    for task in caretaker.children():
+        with suppress(psutil.NoSuchProcess):
+            if task.status() == psutil.STATUS_STOPPED:
+                return task
+    return None
 
 
 @pytest.mark.parametrize("task_survives", [False, True])
@@ -163,12 +185,12 @@ def test_a_caretaker_that_is_killed_during_an_extra_backup_leaves_only_whole_one
         prepare_year(THIS_RELEASE, served)
         served.start("--access", "public")
         backups = BackupFolder(served.data / "backups")
-        with running_caretaker(served) as (caretaker, url):
+        with running_caretaker(served, PAUSING_CARETAKER) as (caretaker, url):
             wait_until((backups.path / "last-backup.json").exists, "the first backup")
-            wait_until(lambda: not (backups.path / ".work").exists(), "its end")
             [nightly] = backups.names()
             submit_report_with_file(served, pdf(100_000))
-            task = freeze_task(caretaker, backups.path)
+            task = wait_until(lambda: paused_task(caretaker), "an unfinished backup")
+            assert any(backups.path.glob(".work/*/archive"))
             # Recording does not wait for the backup.
             position = record_new_unit(served.url, root_publisher(served))
             assert uncopied_entries(served, url) == position
