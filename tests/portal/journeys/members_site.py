@@ -1,5 +1,10 @@
 """A members-only site with the voting page, in one process, and how an office's browser signs in to it."""
 
+from datetime import timedelta
+from email.utils import parsedate_to_datetime
+
+import httpx
+
 from services.access.guard import AccessConfiguration
 from services.archive.fingerprint_publishing import (
     current_fingerprints_if_at_position,
@@ -10,6 +15,7 @@ from tests.portal.support.open_desk import ORIGIN, OpenDesk
 from tests.portal.support.sitting import open_key
 from tests.support.clock import real_now
 from thidua.clock import to_ms
+from thidua.testing.waiting import wait_until
 
 OPEN_SESSION = """async ([origin, root]) => {
   const key = await (await import("/ban-lam-viec/tep/keys.js")).openStoredKey(root);
@@ -45,8 +51,15 @@ class Site(OpenDesk):
         await self._voting.get(scope["path"], super().app)(scope, receive, send)
 
 
+def _tells_the_time(site):
+    told = parsedate_to_datetime(httpx.get(site.url("/dang-nhap")).headers["date"])
+    return abs(real_now() - told) < timedelta(minutes=1)
+
+
 def sign_in(page, office):
     site = office.desk
+    # A session's expiry follows the Date header, which Uvicorn renews only once a second, also after the test has moved the clock.
+    wait_until(lambda: _tells_the_time(site), "the site's Date header")
     page.context.clock.set_system_time(real_now())
     page.goto(site.url("/dang-nhap"))
     root = site.founding.root.verifying_key.spki
