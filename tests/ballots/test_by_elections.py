@@ -19,9 +19,11 @@ from tests.ballots.officer_stories import (
     with_two_deputies,
 )
 from tests.ballots.remedies.stories import withdrawal
-from tests.ballots.year_2020 import CYCLE, MINISTRY, NEXT, initial_story
+from tests.ballots.voting.recorded_counts import counted
+from tests.ballots.year_2020 import CYCLE, MINISTRY, NEXT, UNITS, initial_story
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.contracts.recording import RecordingGranted
 from thidua.deciding.registry import acting_chair, acting_deputies
 from thidua.refusals import Code
 from thidua.testing.story import local
@@ -164,6 +166,47 @@ def test_a_term_cannot_end_before_its_holder_was_named(version, code):
     for corrected in (ended("chair", "SLA", date(2020, 6, 30)), appointed("chair", "SLA")):
         ended_story = after(ended("chair", "SLA", date(2020, 7, 1)), story=story())
         assert decide(ended_story, corrected, correction="Sai ngày") is code
+
+
+def record(story, data, day, **attributes):
+    return decide(story, data, onbehalfof="LCA", document="BB 01", stated=day, **attributes)
+
+
+def with_recorded_election(version, day):
+    """Return a story in which the authority has entered from paper that Sơn La won the chair on *day*."""
+    story = vacancy(judged_by(initial_story(), version))
+    story.given(AT, MINISTRY, RecordingGranted(recorder="BVHTTDL", units=UNITS))
+    name = conference.CONFERENCE
+    for data in (
+        b.ConferenceConvened(conference=name, starts=local(f"{day} 08:00"), place="Lào Cai"),
+        b.ConferenceOpened(conference=name),
+        b.AttendanceRecorded(conference=name, present=UNITS),
+        counted({"SLA": 7}, "chair", for_year=2020),
+    ):
+        assert record(story, data, day) is None, data
+    return story
+
+
+def move_conference(story, day):
+    opened = b.ConferenceOpened(conference=conference.CONFERENCE, chair_absent="Khuyết")
+    return record(story, opened, day, correction="Sai ngày")
+
+
+@pytest.mark.parametrize(("version", "code"), [(10, None), (11, Code.DATE_INVALID)])
+def test_a_conference_cannot_move_past_the_end_of_a_term_that_it_began(version, code):
+    story = with_recorded_election(version, date(2020, 6, 10))
+    after(ended("chair", "SLA", date(2020, 7, 1)), story=story)
+
+    assert move_conference(story, date(2020, 7, 1)) is None
+    assert move_conference(story, date(2020, 7, 2)) is code
+
+
+@pytest.mark.parametrize(("end", "code"), [(19, Code.DATE_INVALID), (20, None)])
+def test_a_term_begins_on_the_corrected_day_of_its_election(end, code):
+    story = with_recorded_election(11, date(2020, 6, 10))
+    assert move_conference(story, date(2020, 6, 20)) is None
+
+    assert decide(story, ended("chair", "SLA", date(2020, 6, end))) is code
 
 
 def test_a_promotion_cannot_precede_the_deputys_naming():

@@ -7,9 +7,10 @@ these events.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain import officer_offers
 from services.ballots.domain.event_context import (
@@ -37,11 +38,16 @@ from thidua.deciding._rule_versions import (
     VACATED_OFFICE_REFILLED_SINCE,
 )
 from thidua.deciding._seats import OFFICES, Term, terms_by_seat
+from thidua.deciding._steps import Steps
 from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.evolve import evolve_frame
+from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame, Officer, members_since, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
 
 Events = OfficerDecision
 
@@ -158,8 +164,10 @@ def _check_terms_end_after_naming(item: Events, context: EventContext) -> Refuse
     """Refuse a date that would end a term before its holder was named, from version 11 of the decision rules."""
     if context.version < TERM_ENDS_AFTER_NAMING_SINCE:
         return None
-    after = evolve_frame(context.frame, context.event)
-    reversed_terms = _reversed_terms(after, context) - _reversed_terms(context.frame, context)
+    elections = (context.view.cycle(context.frame.before), context.cycle)
+    before = _with_days_of_votes(context.frame, elections)
+    after = evolve_frame(before, context.event)
+    reversed_terms = _reversed_terms(after, context) - _reversed_terms(before, context)
     if not reversed_terms:
         return None
     named_on, left_on = min(reversed_terms)
@@ -167,6 +175,54 @@ def _check_terms_end_after_naming(item: Events, context: EventContext) -> Refuse
     if day_of(item) == named_on:
         expected = Phrase.DAY_OR_EARLIER(left_on)
     return Refused(Code.DATE_INVALID, {"given": str(day_of(item)), "expected": expected})
+
+
+def check_moved_elections(context: EventContext, moved: Cycle) -> Refused | None:
+    """Refuse a conference's new date if a term that it began had ended by then. *moved* is its cycle with that date."""
+    if context.version < TERM_ENDS_AFTER_NAMING_SINCE:
+        return None
+    previous = context.view.cycle(context.frame.before)
+    for year in context.election_years:
+        before, after = (
+            _reversed_terms(_with_days_of_votes(year, (previous, cycle)), context)
+            for cycle in (context.cycle, moved)
+        )
+        if ends := {left_on for named_on, left_on in after - before if named_on == context.day}:
+            expected = Phrase.DAY_OR_EARLIER(min(ends))
+            return Refused(Code.DATE_INVALID, {"given": str(context.day), "expected": expected})
+    return None
+
+
+def _with_days_of_votes(frame: Frame, cycles: Iterable[Cycle]) -> Frame:
+    """
+    Return *frame* with its elections on the days that their recorded votes in *cycles* have now.
+
+    A frame keeps the day that was first recorded, because the other services do not follow a conference's corrections.
+    """
+    days: defaultdict[tuple[str, str], list[date | None]] = defaultdict(list)
+    for cycle in cycles:
+        for ballot in cycle.ballots.values():
+            if ballot.state != "voided" and (ballot.for_year or cycle.frame.year) == frame.year:
+                for unit, day in _days_of_winners(ballot, cycle.frame.recording.steps):
+                    days[ballot.about, unit].append(day)
+    steps = []
+    for office, step in frame.appointments:
+        votes = days[office, step.unit]
+        day = votes.pop(0) if votes and step.status == "elected" else None
+        steps.append((office, replace(step, day=day or step.day)))
+    return frame._with_only(steps)
+
+
+def _days_of_winners(ballot: Ballot, steps: Steps) -> Iterator[tuple[str, date | None]]:
+    """Yield each winner of a ballot, with the day of the act that decided it if that was recorded from paper."""
+    acts: dict[type[EventData], Sequence[str]] = {
+        b.VoteRecorded: ballot.outcome.passed if ballot.outcome else (),
+        b.TieDecided: ballot.settled.chosen if ballot.settled else (),
+    }
+    for kind, winners in acts.items():
+        step = steps.get((kind.word(), (("ballot", ballot.name),)))
+        for unit in winners:
+            yield unit, step.day if step and step.is_dated_by_record else None
 
 
 def _reversed_terms(frame: Frame, context: EventContext) -> set[tuple[date, date]]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from services.ballots.domain.officers import check_moved_elections
 from services.ballots.domain.recheck.comparison import recount_all
 from services.ballots.domain.recheck.recount import retyped_count
 from services.ballots.domain.voting.counting import check_count_totals
@@ -146,4 +147,6 @@ def _check_moved_acts(context: EventContext) -> Refused | None:
             return Refused(
                 Code.DATE_INVALID, {"given": str(context.event.day), "expected": expected}
             )
-    return None
+    frame = context.frame
+    moved = replace(frame, recording=replace(frame.recording, steps=after))
+    return check_moved_elections(context, replace(context.cycle, frame=moved))
