@@ -220,6 +220,11 @@ class YearEndState:
         """The standing of this year's seats."""
         return seats_of(self._context)
 
+    @property
+    def meetings(self) -> Collection[Conference]:
+        """The year's meetings of every kind, in the order of their convening."""
+        return self._cycle.conferences.values()
+
     @cached_property
     def year_end_meetings(self) -> list[Conference]:
         """The meetings that are, or are presumed to be, the year-end conference."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from urllib.parse import quote
 
+from services.ballots.queries import YearEndState
 from services.portal.core.field_names import dumped_event_field
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -91,6 +92,13 @@ def find_cell(ledger: Ledger, offer: Offer) -> TaskCell | None:
         frame = ledger.frame(offer.subject)
         if frame.rulebook is None and ledger.frame(frame.before).rulebook is not None:
             return cell._replace(key=KEEPS_RULEBOOK_KEY)
+    if isinstance(data, b.ConferenceConvened):
+        state = YearEndState(ledger.ballots, offer.subject, data.starts)
+        # The tab's cells belong to one meeting. Typing another's date there would move or convene the wrong one.
+        if any(
+            one.name == data.conference and one is not state.conference for one in state.meetings
+        ):
+            return None
     if isinstance(data, b.OfficerCarriedOver):
         seats = ledger.seats(offer.subject, data.elected_on)
         free = (n for n, seat in enumerate(seats) if seat.office == data.office and not seat.holder)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 from typing import TYPE_CHECKING, Final
+from urllib.parse import urlencode
 
 from services.ballots import queries as ballots
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, number_cell
@@ -13,6 +14,7 @@ from services.portal.features.conference.session import Session
 from services.portal.features.conference.vote_parts import Votes
 from services.portal.features.scoring.tab import CLOSED_ON
 from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.projections.conference.standing import read_meeting_kinds
 from services.reporting.projections.voting.ballot_queries import Ballot, ballot_names, list_ballots
 from thidua.contracts import ballots as b
 from thidua.deciding._meetings import is_by_election
@@ -83,6 +85,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     if year.frame.rulebook is None:
         return
     session = Session(year)
+    yield Part(tables=partial(_closed_by_elections, year, session))
     yield Part("convening", session.convening)
     if session.day.value is None:
         yield Part(tables=lambda: [_undated_table(year, session)])
@@ -108,8 +111,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         yield Part("closing", session.closing)
 
 
-def _minutes(year: YearEditor, session: Session) -> Link:
-    url = year.public_url(f"van-ban/bien-ban-hoi-nghi/{session.name}")
+def _minutes(year: YearEditor, conference: str) -> Link:
+    url = year.public_url(f"van-ban/bien-ban-hoi-nghi/{conference}")
     return Link(year.t("Biên bản hội nghị", "Minutes"), url)
 
 
@@ -119,10 +122,33 @@ def _links(year: YearEditor, session: Session) -> list[Link]:
     )
     links = []
     if session.opened:
-        links.append(_minutes(year, session))
+        links.append(_minutes(year, session.name))
     if year.request.code and year.unedited.frame.opened and not session.is_early:
         links.append(screen)
     return links
+
+
+def _closed_by_elections(year: YearEditor, session: Session) -> Iterator[Table]:
+    """Lead to the papers and corrections of each meeting for a by-election whose place on the tab a later one has taken."""
+    t = year.t
+    read = year.request.read
+    kinds = read_meeting_kinds(read, year.cycle)
+    for one in list_conferences(read, year.cycle):
+        is_past = one.state == "closed" and one.conference != session.name
+        if not is_past or kinds[one.conference] != "by-election":
+            continue
+        day = year.formatter.format_date(one.sitting_starts)
+        links = [_minutes(year, one.conference)]
+        note = t("Hội nghị đã bế mạc.", "The meeting has closed.")
+        if year.request.code:
+            corrections = year.desk_url(f"sua-sai?{urlencode({'nam': year.cycle})}")
+            links.append(Link(t("Sửa sai sót", "Corrections"), corrections))
+            note += t(
+                " Đính chính ngày họp, điểm danh hoặc số phiếu ở mục Sửa sai sót.",
+                " Correct its date, attendance or count on the corrections page.",
+            )
+        title = t(f"Hội nghị bầu bổ sung ngày {day}", f"The meeting for a by-election on {day}")
+        yield fields(title, note=note, links=links)
 
 
 def _title(year: YearEditor, session: Session) -> str:
@@ -241,7 +267,7 @@ def _attendance_table(year: YearEditor, session: Session) -> Table:
 def _notes(year: YearEditor, session: Session, approved: Cell | None) -> Iterator[Note]:
     t, formatter, state = year.t, year.formatter, session.state(year)
     if state.conference and state.conference.state in {"open", "closed"}:
-        yield _minutes(year, session)
+        yield _minutes(year, session.name)
     recorded = ballots.YearEndState(year.request.ledger.ballots, year.cycle, year.request.now)
     if state.ranking is None or approved is None:
         return
