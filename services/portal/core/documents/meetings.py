@@ -19,7 +19,9 @@ if TYPE_CHECKING:
 
 
 def held_at(conference: Conference) -> str | None:
-    """Return when a conference began, which for one that was entered afterwards is not when it was opened in the log."""
+    """Return when a conference's last sitting began. One that was entered afterwards did not begin when it was opened in the log."""
+    if conference.resumed:
+        return conference.resumed
     return conference.starts if conference.recorded_afterwards else conference.opened
 
 
@@ -59,7 +61,7 @@ def time_of(data: DocumentData, key: str, label: str) -> str:
 
 
 def describe_attendance_change(
-    data: DocumentData, change: AttendanceChange, opening: str = "Vào", resumed: str | None = None
+    data: DocumentData, change: AttendanceChange, opening: str = "Vào"
 ) -> str:
     """Say who arrived or left at one time. The date is given only if it is not the document's."""
     when = format_time(change.at)
@@ -70,9 +72,6 @@ def describe_attendance_change(
     if change.is_correction:
         when += ", theo danh sách điểm danh được đính chính"
         arrived, left = "được ghi là có dự", "được ghi là vắng"
-    elif change.at == resumed:
-        opening = "Khi họp lại vào"
-        left = "vắng mặt"
     moves = ((change.arrived, arrived), (change.left, left))
     said = "; ".join(f"{data.join_short_names(units)} {verb}" for units, verb in moves if units)
     return f"{opening} {when}: {said}"

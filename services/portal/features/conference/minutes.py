@@ -33,9 +33,10 @@ from services.portal.features.conference.minutes_votes import (
 )
 from services.portal.features.pledge.documents import signed_targets_table
 from services.portal.features.scoring.documents import left_out_notes, ranking_notes, ranking_table
-from services.reporting.projections.conference.attendance import whole_conference
+from services.reporting.projections.conference.attendance import Sitting, list_sittings
 from services.reporting.projections.conference.conference_records import read_vote_records
 from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.conference.standing import read_meeting_kinds
 from services.reporting.projections.log.corrections import item_events
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
@@ -87,7 +88,10 @@ def conference_minutes(data: DocumentData) -> OfficialDocument | None:
         if is_live and conference.closed
         else f"{time_of(data, 'ket-thuc', 'Giờ kết thúc')} cùng ngày"
     )
-    occasion = "Hội nghị tổng kết" if conference.ranking_approved else "Hội nghị"
+    occasion = {
+        "year-end": "Hội nghị tổng kết" if conference.ranking_approved else "Hội nghị",
+        "by-election": "Hội nghị bầu bổ sung lãnh đạo",
+    }[read_meeting_kinds(data.read, data.cycle)[conference.conference]]
     subject = f"{occasion} {data.cluster_name} năm {data.year_label}"
     return assemble_document(
         data,
@@ -120,7 +124,7 @@ def conference_minutes(data: DocumentData) -> OfficialDocument | None:
 
 
 def _describe_start(data: DocumentData, conference: Conference) -> str:
-    """Name both sittings of an adjourned conference, because its attendance covers both."""
+    """Name the start of a conference, and its resumption if it was adjourned."""
     if conference.resumed is None:
         return conference_start(data, held_at(conference))
     first = conference_start(data, conference.starts)
@@ -203,10 +207,8 @@ def _log_positions_during_conference(data: DocumentData) -> range:
     return range(row["position"] or row["opened_at"], row["closed_at"] or sys.maxsize)
 
 
-def _attendance_blocks(
-    data: DocumentData, conference: Conference, ballots: list[Ballot]
-) -> list[Block]:
-    conference, changes = whole_conference(data.read, data.cycle, conference)
+def _attendance_lines(data: DocumentData, sitting: Sitting) -> list[str]:
+    conference = sitting.conference
     attending = data.sort_as_listed([*conference.present, *conference.remote])
     total = len(attending) + len(conference.absent)
     if not total:
@@ -221,12 +223,34 @@ def _attendance_blocks(
         lines.append(f"Dự trực tuyến: {data.join_short_names(conference.remote)}")
     if conference.absent:
         lines.append(f"Vắng mặt: {data.join_unit_names(data.sort_as_listed(conference.absent))}")
-    lines += [
-        describe_attendance_change(data, change, resumed=conference.resumed) for change in changes
-    ]
+    return lines + [describe_attendance_change(data, change) for change in sitting.changes]
+
+
+def _sitting_heading(data: DocumentData, sitting: Sitting) -> Paragraph:
+    if sitting.resumed is None:
+        return Paragraph("Trước khi tạm hoãn:")
+    return Paragraph(f"Khi họp lại vào {conference_start(data, sitting.resumed)}:")
+
+
+def _attendance_blocks(
+    data: DocumentData, conference: Conference, ballots: list[Ballot]
+) -> list[Block]:
+    sittings = list_sittings(data.read, data.cycle, conference)
+    blocks: list[Block] = [Paragraph("3. Thành phần tham dự:")]
+    for earlier in sittings[:-1]:
+        blocks += [
+            _sitting_heading(data, earlier),
+            BulletList(tuple(_attendance_lines(data, earlier))),
+        ]
+    if len(sittings) > 1:
+        blocks.append(_sitting_heading(data, sittings[-1]))
+    lines = _attendance_lines(data, sittings[-1])
+    attendances = [one.conference for one in sittings]
+    attending = {unit for one in attendances for unit in (*one.present, *one.remote)}
+    is_listed = bool(attending or attendances[-1].absent)
     counted = (ballot for ballot in ballots if ballot.state == "decided")
     voters = max(((one.participants or 0) - (one.written or 0) for one in counted), default=0)
-    if total and voters > len(attending):
+    if is_listed and voters > len(attending):
         lines.append(
             f"Danh sách trên được ghi sau khi biểu quyết; đã có {voters} đơn vị biểu quyết"
         )
@@ -244,7 +268,7 @@ def _attendance_blocks(
     if guests := data.details.line("dai-bieu", "Đại biểu mời", ""):
         lines.append(f"Đại biểu mời: {guests}")
     return [
-        Paragraph("3. Thành phần tham dự:"),
+        *blocks,
         BulletList(tuple(lines)),
         Paragraph(f"4. Chủ trì: {conference_role(data, 'chu-tri')[0]}{presiding}."),
         Paragraph(f"5. Thư ký: {conference_role(data, 'thu-ky')[0]}."),

@@ -74,7 +74,7 @@ _YEAR_RESULTS: Final = ("ranking", "approval", "proposal", "award")
 DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
-        DocumentKind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers_elected, recognition.build_officer_recognition_decision),
+        DocumentKind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.recognition_codes, recognition.build_officer_recognition_decision, label=recognition.recognition_label),
         DocumentKind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", launch.year_if_campaign_launched, launch.build_campaign_plan, sources=recorded.position_reader_for_table(launches)),
         DocumentKind("dang-ky", "Bản đăng ký thi đua", "Registration", launch.registered_units, launch.build_registration_document, is_list=True, sources=recorded.position_reader_for_table(steps, about="unit", step="registration")),
         DocumentKind("giao-uoc", "Giao ước thi đua", "Pledge", launch.year_if_pledge_exists, launch.build_pledge_document, sources=recorded.pledge_response_log_positions, rests_on=("pledge",)),

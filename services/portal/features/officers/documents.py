@@ -24,18 +24,25 @@ if TYPE_CHECKING:
     from thidua.deciding._seats import Term
 
 
-def year_if_officers_elected(data: DocumentData) -> list[str]:
-    """
-    List what the decision that recognises a cluster's chair and deputies can be drafted for.
+def recognition_codes(data: DocumentData) -> list[str]:
+    """List the decisions that recognise a year's officers. The latest covers the whole year, and an earlier one has its day."""
+    return list(_terms_by_decision(data))
 
-    The result is the whole year if there is a chair or deputy to recognise, and is empty otherwise.
-    """
-    return [YEAR] if _terms_to_recognise(data) else []
+
+def recognition_label(data: DocumentData, code: str) -> str:
+    """Return the offices that a decision concerns, with their holders."""
+    offices = {
+        term: seat.office for seat in read_seats(data.read, data.cycle) for term in seat.terms
+    }
+    return "; ".join(
+        f"{data.formatter.label('office', offices[term])}: {data.formatter.name(term.unit)}"
+        for term in _terms_by_decision(data)[code]
+    )
 
 
 def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
     """Build the draft decision that recognises the year's chair and deputies."""
-    terms = _terms_to_recognise(data)
+    terms = _terms_by_decision(data)[data.about]
     steps = {step.hash: step for step in list_officer_steps(data.read, data.cycle)}
     officers = sorted(
         (steps[(term.recognition or term.naming).by] for term in terms),
@@ -63,12 +70,44 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
         ),
         Paragraph(f"Công nhận {offices} của {data.cluster_name} năm {data.year_label}:", "Điều 1."),
         BulletList(tuple(f"{office}: {unit}" for office, unit in named)),
+        *_promotion(data, terms),
         Paragraph(
             f"Quyết định này có hiệu lực kể từ ngày ký. {data.all_members_phrase} chịu trách nhiệm thi hành Quyết định này./.",
             "Điều 2.",
         ),
         *authority_signature_blocks(data, "Như Điều 2"),
     )
+
+
+def _promotion(data: DocumentData, recognised: list[Term]) -> list[Paragraph]:
+    """State that a deputy leaves its seat by the decision that recognises it as chair."""
+    chair, *deputies = read_seats(data.read, data.cycle)
+    elected = next((term for term in recognised if term in chair.terms), None)
+    if elected is None:
+        return []
+    if elected.recognition is None:
+        leaves = any(seat.holder == elected.unit for seat in deputies)
+    else:
+        ends = (term.end for seat in deputies for term in seat.terms if term.end)
+        leaves = any(end.by == elected.recognition.by for end in ends)
+    if not leaves:
+        return []
+    unit = data.unit_full_name(elected.unit)
+    office = data.formatter.label("office", "deputy")
+    return [Paragraph(f"{unit} thôi làm {office} kể từ ngày Quyết định này có hiệu lực.")]
+
+
+def _terms_by_decision(data: DocumentData) -> dict[str, list[Term]]:
+    latest = _terms_to_recognise(data)
+    earlier: dict[str, list[Term]] = {}
+    for seat in read_seats(data.read, data.cycle):
+        for term in seat.terms:
+            if term.recognition and term not in latest:
+                earlier.setdefault(f"ngay-{term.recognition.day}", []).append(term)
+    decisions = dict(sorted(earlier.items()))
+    if latest:
+        decisions[YEAR] = latest
+    return decisions
 
 
 def _with_recorded_decision(data: DocumentData, officers: list[OfficerStep]) -> DocumentData:

@@ -173,7 +173,8 @@ def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
     If the ballot was entered afterwards from its final count, its own time is unknown and the conference's
     start is used. An adjourned conference sat on several days, so its ballots keep their own.
     """
-    if ballot.recorded is not None and conference and conference.starts and not conference.resumes:
+    has_one_sitting = conference is not None and conference.adjourned_reason is None
+    if ballot.recorded is not None and conference and conference.starts and has_one_sitting:
         return held_at(conference) or conference.starts
     return ballot.decided or ballot.closed or ballot.opened
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from itertools import pairwise
 from operator import itemgetter
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.columns import (
     boolean_column,
@@ -25,6 +25,7 @@ from services.reporting.columns import (
 from services.reporting.projection import Projection
 from services.reporting.projections.officers.leadership import presiding
 from services.reporting.projections.voting.ballots import ballots
+from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
@@ -250,11 +251,37 @@ def conference_at_ballot(
     return _with_attendance(conference, [*own["present"], *left], remote, own["absent"])
 
 
-def whole_conference(
-    read: ReadSnapshot, cycle: str, conference: Conference
-) -> tuple[Conference, list[AttendanceChange]]:
-    """Return *conference* with the units that attended any part of it, and the changes between its lists."""
-    lists = _read_lists(read, cycle, conference)
+class Sitting(NamedTuple):
+    """A conference with the units that attended any part of one sitting, and the changes between its lists."""
+
+    conference: Conference
+    changes: list[AttendanceChange]
+    resumed: str | None
+    """When the conference met again for this sitting, unless it is the first."""
+
+
+def list_sittings(read: ReadSnapshot, cycle: str, conference: Conference) -> list[Sitting]:
+    """Return the attendance of each sitting. A conference that was never adjourned has one."""
+    groups: list[list[Row]] = [[]]
+    for row in _read_lists(read, cycle, conference):
+        if groups[-1] and _begins_sitting(conference, row, groups[-1][-1]):
+            groups.append([])
+        groups[-1].append(row)
+    return [_sitting(conference, lists) for lists in groups]
+
+
+def _begins_sitting(conference: Conference, row: Row, previous: Row) -> bool:
+    if conference.adjourned_reason is None or conference.opened is None:
+        return False
+    since = parse_instant(row["since"])
+    last_opening = parse_instant(conference.opened)
+    if since >= last_opening:
+        return since == last_opening
+    # Only the last resumption has a recorded time, so an earlier one shows by its day.
+    return local_day(since) != local_day(parse_instant(previous["since"] or conference.starts))
+
+
+def _sitting(conference: Conference, lists: list[Row]) -> Sitting:
     present, remote, absent = (
         [unit for row in lists for unit in row[name]] for name in ("present", "remote", "absent")
     )
@@ -268,7 +295,8 @@ def whole_conference(
         if _attending(before) != _attending(after)
     ]
     only_remote = [unit for unit in remote if unit not in present]
-    return _with_attendance(conference, present, only_remote, absent), changes
+    attended = _with_attendance(conference, present, only_remote, absent)
+    return Sitting(attended, changes, lists[0]["since"] if lists else None)
 
 
 def _read_lists(read: ReadSnapshot, cycle: str, conference: Conference) -> list[Row]:

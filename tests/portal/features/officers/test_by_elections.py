@@ -1,5 +1,6 @@
 """Meetings, mail, papers and the Rules tab while a seat changes hands. AA is chair, and BB its deputy."""
 
+import re
 from datetime import date, datetime, timedelta
 
 import pytest
@@ -42,12 +43,17 @@ def at_eight(day):
     return datetime(day.year, day.month, day.day, 8, tzinfo=LOCAL)
 
 
-def meet(year, name="hop", by="BB"):
+def meet(year, name="hop", by="BB", present=UNITS):
     year.send(
         b.ConferenceConvened(conference=name, starts=at_eight(year.today), place="Trụ sở"), by
     )
+    sit(year, name, by, present)
+
+
+def sit(year, name="hop", by="BB", present=UNITS):
+    absent = tuple(unit for unit in UNITS if unit not in present)
     year.send(b.ConferenceOpened(conference=name), by)
-    year.send(b.AttendanceRecorded(conference=name, present=UNITS), by)
+    year.send(b.AttendanceRecorded(conference=name, present=present, absent=absent), by)
 
 
 def vote(year, winner, for_year=LAST_YEAR, conference="hop", voters=UNITS):
@@ -88,6 +94,63 @@ async def test_the_minutes_do_not_call_the_deputy_chair_at_the_meeting_that_elec
     minutes = await year.text(f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/hop")
     presiding = minutes.partition("4. Chủ trì:")[2].partition("5. Thư ký")[0]
     assert presiding.strip().endswith("Cụm phó.")
+
+
+async def test_the_minutes_name_a_by_election_and_give_each_sitting_its_own_attendance(year):
+    year.end_term("chair", "AA")
+    meet(year, present=UNITS[:3])
+    for present in (UNITS[1:3], UNITS[1:]):
+        year.send(b.ConferenceAdjourned(conference="hop", reason="Thiếu đơn vị"), "BB")
+        year.wait(7)
+        sit(year, present=present)
+
+    minutes = await year.text(f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/hop")
+
+    assert f"ngày 24 tháng 6 năm {LAST_YEAR} BIÊN BẢN Hội nghị bầu bổ sung lãnh đạo Cụm" in minutes
+    assert re.findall(
+        r"(Trước khi tạm hoãn|ngày \d+ tháng 6)[ \w]*: - Đại diện (\d)/7", minutes
+    ) == [
+        ("Trước khi tạm hoãn", "3"),
+        ("ngày 17 tháng 6", "2"),
+        ("ngày 24 tháng 6", "6"),
+    ]
+
+
+async def test_the_chairs_recognition_ends_its_deputyship_and_outlasts_the_next_decision(year):
+    papers = f"/nam/{CYCLE}/van-ban"
+    year.end_term("chair", "AA")
+    vote(year, "BB", conference=None)
+    draft = await year.text(f"{papers}/cong-nhan/ca-nam")
+    year.send(
+        b.OfficerRecognised(office="chair", unit="BB", decision="72/QĐ", decided_on=year.today)
+    )
+    earlier = f"{papers}/cong-nhan/ngay-{year.today}"
+    year.wait(5)
+    await year.authority.sign({"lanh-dao/1": "CC", "lanh-dao/1/quyet-dinh": "73/QĐ"})
+
+    assert (await year.page(papers)).xpath(f"//a[@href='{earlier}']")
+    for paper in (draft, await year.text(earlier)):
+        assert "Cụm trưởng: Đơn vị BB" in paper
+        assert "Đơn vị BB thôi làm Cụm phó" in paper
+    latest = await year.text(f"{papers}/cong-nhan/ca-nam")
+    assert "Cụm phó: Đơn vị CC" in latest
+    assert "thôi làm" not in latest
+
+
+async def test_a_closed_by_election_is_corrected_by_its_forms_and_not_in_the_year_end_cells(year):
+    year.end_term("chair", "AA")
+    year.wait(5)
+    draft = {"hoi-nghi/ngay": day("12/6"), "hoi-nghi/dia-diem": "Trụ sở"}
+    await year.authority.sign(draft | {"phieu/chair/0/co/CC": "7"})
+
+    tab = await year.page(f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}/hoi-nghi")
+    [section] = tab.xpath(f"//section[.//h2='Hội nghị bầu bổ sung ngày {day('12/06')}']")
+    minutes, corrections = section.xpath(".//a/@href")
+
+    assert "bầu bổ sung" in await year.text(minutes)
+    links = (await year.page(corrections)).xpath("//li[contains(., 'triệu tập')]//a/@href")
+    assert any("dinh-chinh" in link for link in links)
+    assert not any("#hoi-nghi/ngay" in link for link in links)
 
 
 async def test_nobody_is_asked_to_hold_a_by_election_that_is_under_way(year):
