@@ -25,7 +25,9 @@ async def api(site, route):
 async def test_an_adjourned_conference_has_both_its_dates(site):
     minutes = await text(site, f"{YEAR}/van-ban/bien-ban-hoi-nghi/tk")
     assert "09 tháng 12 năm 2025; sau khi tạm hoãn, họp lại vào 08 giờ 00, ngày 11" in minutes
-    assert "Xã An Phú vắng mặt" in minutes
+    first, resumed = minutes.partition("4. Chủ trì")[0].split("Khi họp lại vào 08 giờ 00, ngày 11")
+    assert "An Phú" not in first.partition("Vắng mặt:")[2]
+    assert "An Phú" in resumed.partition("Vắng mặt:")[2]
     assert "hội nghị ngày 11 tháng 12" in await text(site, f"{YEAR}/van-ban/phieu-bau/co")
     assert "họp lại 11/12/2025" in await text(site, f"{YEAR}/bo-phieu")
     assert "họp lại ngày 11/12/2025" in await text(site, f"{YEAR}/hoi-nghi")
