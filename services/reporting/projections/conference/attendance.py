@@ -271,7 +271,7 @@ def list_sittings(read: ReadSnapshot, cycle: str, conference: Conference) -> lis
 
 
 def _begins_sitting(conference: Conference, row: Row, previous: Row) -> bool:
-    if conference.adjourned_reason is None or conference.opened is None:
+    if conference.adjourned_reason is None or not (conference.starts and conference.opened):
         return False
     since = parse_instant(row["since"])
     last_opening = parse_instant(conference.opened)
