@@ -550,6 +550,27 @@ class Formatter:
             cap = self.points(str(table.bonus_cap))
         return name_part(part.reason, cap, self)
 
+    def tie_note(self, tie: str, others: str = "") -> str:
+        """Return how equal totals were ranked. *others* names the units with the same total."""
+        level = self.t(f"Bằng điểm với {others}", f"A tie with {others}")
+        if not others:
+            level = self.t("Bằng điểm", "A tie")
+        equal = f"{level}, {self.t('đồng hạng', 'of equal rank')}"
+        sequel = {
+            "conference": (
+                ": hội nghị sẽ quyết định nếu cần phân định khi bình xét.",
+                ": the conference decides only if a ballot needs to separate them.",
+            ),
+            "lots": (
+                ": hội nghị sẽ bốc thăm nếu cần phân định khi bình xét.",
+                ": lots are drawn only if a ballot needs to separate them.",
+            ),
+            "equal": (".", "."),
+        }
+        if tie in sequel:
+            return equal + self.t(*sequel[tie])
+        return f"{level}, {self.t('phân định theo', 'decided by')} {self.label('tie', tie)}."
+
     def void_reason(self, reason: str | None) -> str:
         """Return why a ballot is void: the judge's reason in the page's language, or what a person wrote."""
         if self.english and (english := translate_void_reason(reason or "")):

@@ -83,6 +83,8 @@ class Cell:
     placeholder: str = ""
     note: str = ""
     url: str = ""
+    button: tuple[str, str] | None = None
+    """The label and the address of what the signer can do about the value, other than editing it."""
     lock_reason: str = ""
     """Why the signer cannot change the value, or empty if it can."""
     recorded_item: RecordedItem[EventData] | None = None

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.blocked_tasks import BlockedTask, blocked_tasks
 from services.portal.core.desk.display_names import DisplayNames, task_title
@@ -15,11 +15,12 @@ from services.portal.core.desk.tasks import sort_by_urgency
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.dossiers.unit_files import unit_files
 from services.portal.features.home.idle_chores import chore_of, idle_chores
+from services.portal.features.home.unit_standing import UnitStanding, read_standing
 from services.portal.features.scoring.closing_preview import (
     ScoringClosurePreview,
     preview_scoring_closure,
 )
-from services.portal.features.scoring.protests import contestable_scores, point_adjustments
+from services.portal.features.scoring.protests import contestable_scores, protest_tasks
 from services.portal.features.year.step_tasks import task_for_step, with_due_steps_required
 from services.reporting.progress import OUTSTANDING, REMINDER_PERIOD
 from services.reporting.projections.conference.conferences import Conference, list_conferences
@@ -387,7 +388,7 @@ class CycleView:
     def optional_tasks(self) -> list[Task]:
         """The actions that the user may take but need not. Protests against scores are left out; they are shown beside the points."""
         contested = {score.task.name for score in self.contestable_scores}
-        contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
+        contested |= {task.name for task in protest_tasks(self.tasks).adjustments.values()}
         shown = contested | {task.name for task in (*self.required_tasks, *self.later_tasks)}
         return [task for task in self.tasks if task.name not in shown]
 
@@ -498,10 +499,9 @@ class CycleView:
         return contestable_scores(self.request.read, self.request.code, self.tasks)
 
     @cached_property
-    def point_adjustments(self) -> list[dict[str, Any]]:
-        """The bonus and penalty points of the user's unit. They are listed only while the unit can still protest its points."""
-        items = point_adjustments(self.request.read, self.request.code, self.cycle, self.tasks)
-        return items if self.contestable_scores or any(item["task"] for item in items) else []
+    def standing(self) -> UnitStanding | None:
+        """Where the user's unit stands in this year, once it has points or an award."""
+        return None if self.is_authority else read_standing(self.request, self.cycle, self.tasks)
 
     @cached_property
     def outdated_ranking(self) -> Ranking | None:
@@ -588,3 +588,14 @@ def current_cycle_views(request: DeskRequest) -> list[CycleView]:
         return first <= today <= last
 
     return sorted(active, key=lambda view: (not is_current(view), "notified" in view.milestones))
+
+
+def earlier_standings(views: Sequence[CycleView]) -> list[UnitStanding]:
+    """Return last year's standing for each year that has none yet, so that a new year does not hide a result."""
+    shown = {view.cycle for view in views}
+    standings = []
+    for view in views:
+        before = view.request.ledger.frame(view.cycle).before
+        if view.standing is None and before not in shown:
+            standings.append(read_standing(view.request, before, ()))
+    return [standing for standing in standings if standing]

@@ -23,6 +23,7 @@ from services.portal.features.home.cluster_overview import (
 from services.portal.features.home.cycle_view import (
     CycleView,
     current_cycle_views,
+    earlier_standings,
     registries_and_cycles_of_unit,
 )
 from services.portal.features.home.idle_chores import needs_holidays
@@ -203,6 +204,7 @@ class _HomePages(DeskPages):
                 else {}
             ),
             views=views,
+            earlier_standings=earlier_standings(views),
             latest_result=latest_result_position(request.read, cycle=set(subjects)),
             hand_overs=hand_overs(
                 request,

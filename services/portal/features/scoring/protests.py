@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from services.portal.core.desk.tasks import Task
+    from services.reporting.projections.scoring.score_queries import Scores
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.units import RulebookAdoptedV5
 
@@ -50,20 +51,38 @@ def contestable_scores(
     return result
 
 
-def point_adjustments(
-    read: ReadSnapshot, unit: str, cycle: str, tasks: Iterable[Task]
-) -> list[dict[str, Any]]:
-    """Return a unit's bonus and penalty points in a cycle, each with the ``task`` for protesting it or ``None``."""
-    protests = {
-        task.offer.data.adjustment: task
-        for task in tasks
-        if isinstance(task.offer.data, AdjustmentProtested)
+class ProtestTasks(NamedTuple):
+    """The tasks with which a unit protests, by the code of the criterion or of the bonus or penalty."""
+
+    criteria: dict[str, Task]
+    adjustments: dict[str, Task]
+
+
+def protest_tasks(tasks: Iterable[Task]) -> ProtestTasks:
+    """Return the protests among a unit's *tasks* in one cycle."""
+    found = ProtestTasks({}, {})
+    for task in tasks:
+        match task.offer.data:
+            case ScoreProtestedV3(criterion=code):
+                found.criteria[code] = task
+            case AdjustmentProtested(adjustment=code):
+                found.adjustments[code] = task
+    return found
+
+
+def lowered_scores(scores: Scores) -> set[str]:
+    """Return the codes of the criteria and bonuses with fewer points than the unit claimed, and of its penalties."""
+    claimed = {row["adjustment"]: Decimal(row["points"]) for row in scores.claims}
+    criteria = {
+        one.criterion
+        for one in scores.criteria
+        if one.points and one.self_points and Decimal(one.points) < Decimal(one.self_points)
     }
-    own = read_unit_scores(read, cycle, unit)
-    return [
-        *({**item, "task": protests.get(item["adjustment"])} for item in own.adjustments),
-        *({**item, "kind": "deduction", "task": None} for item in own.deductions),
-    ]
+    return criteria | {
+        row["adjustment"]
+        for row in scores.adjustments
+        if row["kind"] == "minus" or Decimal(row["points"]) < claimed.get(row["adjustment"], 0)
+    }
 
 
 def score_sheet_total(data: Mapping[str, Any], rulebook: RulebookAdoptedV5 | None) -> str | None:

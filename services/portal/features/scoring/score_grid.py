@@ -9,6 +9,7 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
+from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.field_names import with_fields
 from services.portal.core.workspace.cells import (
     Cell,
@@ -18,12 +19,14 @@ from services.portal.core.workspace.cells import (
     format_value,
     number_cell,
 )
+from services.portal.features.scoring.protests import lowered_scores, protest_tasks
 from services.portal.features.scoring.score_column import (
     AGREED,
     AdjustmentRow,
     ScoreColumn,
 )
 from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.scoring.self_scores import SelfScore, self_score
 from services.reporting.projections.scoring.total_parts import (
     Line,
@@ -106,6 +109,7 @@ def score_grid(
     is_single, first = shown is not everyone, int(choice == AGREED)
 
     end = 3 if is_single else 2
+    protests = _protest_addresses(year)
 
     def row(
         heading: str,
@@ -117,6 +121,8 @@ def score_grid(
         cells = [number_cell(maximum)]
         for index, one in enumerate(shown):
             own, agreed = (replace(cell, is_wide_only=index > 0) for cell in pair(one))
+            if one.column.unit == year.request.code and key in protests:
+                agreed = replace(agreed, button=(t("Kiến nghị", "Protest"), protests[key]))
             cells += [own, agreed, one.column.notes.get(key) or Cell()][first:end]
         return Row(heading, cells, **style)  # type: ignore[arg-type]  # the style is one of the literals
 
@@ -248,6 +254,26 @@ def score_grid(
     return Table(
         t("Điểm của các đơn vị", "Scores"), rows, headings, links=links, unit_choice=choice
     )
+
+
+def _protest_addresses(year: YearEditor) -> dict[str, str]:
+    """Return the form of each protest that the signer's unit can make against a lowered score, by the row's key."""
+    request = year.request
+    if request.code not in year.members:
+        return {}
+    lowered = lowered_scores(read_unit_scores(request.read, year.cycle, request.code))
+    if not lowered:
+        return {}
+    tasks = available_tasks(
+        request.ledger,
+        request.source,
+        request.now,
+        year.cycle,
+        only=lambda offer: isinstance(offer.data, u.ScoreProtestedV3 | s.AdjustmentProtested),
+    )
+    criteria, adjustments = protest_tasks(tasks)
+    offered = criteria | adjustments
+    return {key: year.desk_url(offered[key].name) for key in lowered if key in offered}
 
 
 def unit_choice(year: YearEditor, columns: list[ScoreColumn]) -> str:

@@ -141,6 +141,11 @@ def has_agreed_scores(read: ReadSnapshot, cycle: str) -> bool:
     return read.first(assessments, cycle=cycle, ground="agreed") is not None
 
 
+def is_scored(read: ReadSnapshot, cycle: str, unit: str) -> bool:
+    """Return whether the cluster has cross-checked a unit, or agreed on its points."""
+    return read.first(assessments, cycle=cycle, unit=unit) is not None
+
+
 def score_positions(read: ReadSnapshot, cycle: str) -> set[int]:
     """Return the log positions of the entries that give points in *cycle*."""
     tables = (sheets, assessments, point_changes, adjustments, deductions)
@@ -173,11 +178,12 @@ def findings_in_force(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
                 yield row
 
 
-def computed_changes(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
+def computed_changes(read: ReadSnapshot, cycle: str, only: str | None = None) -> Iterator[Row]:
     """
     Yield each change to a self-score that nobody entered, because a report's date or a measured value gives it.
 
     The reason states that date or value, and the position is that of the report, if there is one.
+    With *only*, the other units are left out.
     """
     rules = find_rulebook(read, cycle)
     if rules is None:
@@ -187,6 +193,8 @@ def computed_changes(read: ReadSnapshot, cycle: str) -> Iterator[Row]:
     if not any(line.ladder or is_measured(line) for line in lines.values()):
         return
     for unit in dict.fromkeys(row["unit"] for row in read.rows(assessments, cycle=cycle)):
+        if only not in {None, unit}:
+            continue
         for one in _scored_criteria(read, cycle, unit, table, None):
             line = lines[one.criterion]
             # Without a self-score, a unit is owed a reason for what it lacks of the maximum.
