@@ -47,6 +47,7 @@ from thidua.custody.key_store import forget_in_store
 from thidua.custody.record import OtherElectionError
 from thidua.custody.recount import Counted, check_fixed, recount
 from thidua.errors import RejectError
+from thidua.voting._spoken_code import is_spoken_code, spoken_code
 from thidua.voting.canonical import hex_hash
 from thidua.voting.tally import read_partial_decryption
 
@@ -184,8 +185,8 @@ def confirm(
         str | None,
         typer.Option(
             help=both(
-                "Mã băm do người giữ khóa khác đọc: ít nhất 16 ký tự.",
-                "The fingerprint that another trustee reads out: at least 16 characters.",
+                "Mã 20 ký tự do người giữ khóa khác đọc, hoặc ít nhất 16 ký tự đầu của mã băm.",
+                "The code of 20 characters that another trustee reads out, or at least 16 of the fingerprint.",
             )
         ),
     ] = None,
@@ -207,25 +208,28 @@ def confirm(
     with seated(options, cycle, ballot, office) as seat:
         election, _ = check_fixed(seat.told, seat.keys)
         seat.note()
+        code = spoken_code(election.fingerprint)
         if not as_json:
             for line in election_words(seat.told, election):
                 echo(line)
+            echo(concat(both("Mã để đọc", "code to read out"), f"\t{code}"))
         heard = fingerprint or typer.prompt(
             localised(
                 both(
-                    "Mã băm nghe được từ người giữ khóa khác",
-                    "the fingerprint another trustee reads out",
+                    "Mã nghe được từ người giữ khóa khác",
+                    "the code another trustee reads out",
                 )
             ),
             err=True,
         )
         heard = "".join(heard.split())
-        if len(heard) < MIN_FINGERPRINT_LENGTH or not election.fingerprint.startswith(heard):
-            raise OtherElectionError(heard, election.fingerprint)
+        is_start = len(heard) >= MIN_FINGERPRINT_LENGTH and election.fingerprint.startswith(heard)
+        if not (is_start or is_spoken_code(heard, election.fingerprint)):
+            raise OtherElectionError(heard, f"{code} ({election.fingerprint})")
         seat.desk.confirm(election)
         message = concat(both("Đã xác nhận", "confirmed"), f": {election.fingerprint}")
         show(
-            {"owner": seat.place.owner, "fingerprint": election.fingerprint},
+            {"owner": seat.place.owner, "fingerprint": election.fingerprint, "code": code},
             [message],
             as_json=as_json,
         )

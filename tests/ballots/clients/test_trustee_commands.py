@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import signal
 import socket
@@ -170,6 +171,16 @@ def test_another_fingerprint_than_the_one_heard_confirms_nothing(opened: VotingE
         assert (told.code, "mã băm" in told.err) == (4, True), heard
     beginning = opened.fingerprint()[:20]
     done(person.run("trustee", "confirm", CYCLE, BALLOT, "--fingerprint", beginning))
+
+
+def test_the_command_shows_a_code_to_read_out_and_accepts_only_all_of_it(opened):
+    person = opened.people["SOA"]
+    confirm = ("trustee", "confirm", CYCLE, BALLOT, "--fingerprint")
+    [code] = re.findall(
+        r"\t((?:[0-9A-Z]{4} ){4}[0-9A-Z]{4})$", person.run(*confirm, "A").out, re.MULTILINE
+    )
+    assert person.run(*confirm, code[:-1]).code == 4
+    done(person.run(*confirm, code.lower()))
 
 
 def test_no_drill_before_the_fingerprint_was_confirmed_and_each_wait_names_for_whom(

@@ -4,7 +4,7 @@ import { Refused, Unanswered } from "./faults.js";
 import { tellKey } from "./key_state.js";
 import { UnreadableError } from "./log_follower.js";
 import { sentences } from "./problems.js";
-import { FINGERPRINT_LENGTH } from "./trustee_seat.js";
+import { FINGERPRINT_LENGTH, inGroups, spokenCode } from "./spoken_code.js";
 import { connect, ErrorAnswer, requireSigner, SignedOut } from "./trustee_site.js";
 import { keepAwake } from "./wake_lock.js";
 
@@ -16,7 +16,7 @@ const names = new Map(Object.entries(JSON.parse(page.dataset.names)));
 const working = document.getElementById("working");
 
 const nameOf = (code) => names.get(code) ?? code;
-const inGroups = (hash) => hash.slice(0, FINGERPRINT_LENGTH).match(/.{4}/g).join(" ");
+const startOf = (hash) => inGroups(hash.slice(0, FINGERPRINT_LENGTH));
 const officeAt = ({ source }) => source.split("/")[2];
 
 /** Name the offices at these places, each once. */
@@ -80,7 +80,8 @@ function showElection(card, { questions, rule, bound, fingerprint }, { places, d
   const quorum = Math.ceil((rule.quorum.num * bound.x_roll.length) / rule.quorum.den);
   fill(card, "least", `${Math.max(bound.x_min_ballots, quorum)} (${words.secrecy} ${bound.x_min_ballots}; ${words.quorum} ${quorum})`);
   fill(card, "groups", groups.map(({ threshold, size, peers }) => `${threshold} ${words.of} ${size}: ${holders(peers.map((owner) => places[owner - 1]))}`).join("; "));
-  fill(card, "fingerprint", inGroups(fingerprint));
+  fill(card, "fingerprint", inGroups(spokenCode(fingerprint)));
+  fill(card, "former-code", startOf(fingerprint));
 }
 
 function showStage(card, stage) {
@@ -95,7 +96,7 @@ async function advance(card, seat) {
   if (election) showElection(card, election, seat.ballot);
   if (box) {
     fill(card, "voters", `${box.voters.map(nameOf).join(", ")}; ${words.total} ${box.voters.length}`);
-    fill(card, "sum", inGroups(box.hash));
+    fill(card, "sum", startOf(box.hash));
   }
   fill(card, "awaited", holders(awaited));
   card.querySelector("progress").value = done;

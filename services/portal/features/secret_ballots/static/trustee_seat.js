@@ -13,8 +13,8 @@ import { drawParty, keyConfirmation, partialDecryption, passedDrill, publicTexts
 import { powerOfG } from "./proofs.js";
 import { recount } from "./recount.js";
 import { recordId, replaceRecord, WITHOUT_SECRETS } from "./seat_records.js";
+import { matchesFingerprint } from "./spoken_code.js";
 
-export const FINGERPRINT_LENGTH = 16;
 const ROUND_EVENTS = ["trustee-committed", "trustee-published", "trustee-shares-sealed", "trustee-key-confirmed"];
 
 export class Seat {
@@ -86,11 +86,10 @@ export class Seat {
     await this.#store({ party: await wrapSecret(party), committed, published, drafted, parts: {} });
   }
 
-  /** Confirm the election if its fingerprint starts with what another trustee read out, and return whether it does. */
+  /** Confirm the election if its code is what another trustee read out, and return whether it is. */
   async confirm(heard) {
     const election = await checkFixed(this.ballot);
-    const bare = heard.replace(/\s/g, "");
-    if (bare.length < FINGERPRINT_LENGTH || !election.fingerprint.startsWith(bare)) return false;
+    if (!matchesFingerprint(heard, election.fingerprint)) return false;
     if (this.#part.fingerprint === undefined) await this.#storePart({ fingerprint: election.fingerprint });
     this.#requireConfirmed(election);
     return true;
