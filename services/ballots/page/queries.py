@@ -6,6 +6,7 @@ import json
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.ballots.domain.secret_ballots.drafting import voting_round_number
+from services.ballots.domain.secret_ballots.progress import trustees_awaited_for_key
 from services.ballots.page.setup import (
     CREDENTIAL_DIGITS,
     BallotBoxVote,
@@ -104,6 +105,7 @@ def find_progress(fold: Folded[Cycle], subject: str, name: str) -> BallotProgres
         credentials={unit: key[-CREDENTIAL_DIGITS:] for unit, key in election.credentials.items()},
         votes={unit: len(votes) for unit, votes in election.votes.items()},
         others=[other for other in others if other.ballot != name],
+        awaited_trustees=trustees_awaited_for_key(election, ballot),
     )
 
 

@@ -77,11 +77,13 @@ class BallotProgress:
     credentials: Mapping[str, str]
     votes: Mapping[str, int]
     others: Sequence[OtherBallot]
+    awaited_trustees: Sequence[str]
 
     def to_json_dict(self) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""
         return {
             "state": self.state,
+            "awaited_trustees": list(self.awaited_trustees),
             "closes": self.closes and format_instant(self.closes),
             "credentials": dict(self.credentials),
             "votes": dict(self.votes),

@@ -58,6 +58,7 @@ class Desk(Served):
     bodies: list[bytes] = field(default_factory=list)
     running: list[dict[str, Any]] = field(default_factory=list)
     others: list[OtherBallot] = field(default_factory=list)
+    awaited_trustees: list[str] = field(default_factory=list)
     missing: set[str] = field(default_factory=set)
     box: dict[str, BallotBoxVote] = field(default_factory=dict)
     """The votes in the ballot box, by tracker."""
@@ -124,6 +125,7 @@ class Desk(Served):
             {row["unit"]: row["credential"][-CREDENTIAL_DIGITS:] for row in registered},
             {row["unit"]: row["votes"] for row in registered},
             self.others,
+            self.awaited_trustees,
         ).to_json_dict()
 
     def _look(self, _subject: str, _ballot: str, tracker: str) -> dict[str, Any]:

@@ -91,6 +91,52 @@ def test_a_registration_on_another_device_is_noticed(page, house):
     expect(page.locator("#replaced")).to_be_visible()
 
 
+def test_a_trustee_is_told_on_her_receipt_that_she_is_awaited(page, house):
+    register(page, house)
+    choose(page, house)
+    cast(page)
+    house.awaited_trustees = ["HGI"]
+    house.setup["state"] = "closed"
+    news = page.locator("#news")
+    expect(news).to_contain_text("đã đóng")
+    expect(news).not_to_contain_text("người giữ khóa")
+
+    house.awaited_trustees = ["HGI", "LCA"]
+
+    expect(news).to_contain_text("Đang chờ người giữ khóa của đơn vị mình")
+    expect(news.get_by_role("link")).to_have_text("Về hội nghị")
+
+
+@pytest.mark.usefixtures("allow_errors")
+def test_a_vote_whose_answer_was_lost_is_not_blamed_on_another_device(page, house):
+    register(page, house)
+    choose(page, house)
+    house.lose_the_next_answer()
+    page.locator("#questions [type=submit]").click()
+    page.locator("#send").click()
+    expect(page.locator("#refused")).to_be_visible()
+
+    page.locator("#back").click()
+
+    expect(page.locator("#news")).to_have_text("Phiếu vừa gửi từ máy này đã vào hòm.")
+    house.box.clear()
+    house.setup["roll"][0]["votes"] += 1
+    expect(page.locator("#news")).to_have_text("Đơn vị vừa bỏ phiếu trên một máy khác.")
+
+
+@pytest.mark.usefixtures("allow_errors")
+def test_an_error_in_one_update_does_not_end_the_updates(page, house):
+    register(page, house)
+    page.context.route(lambda url: "dien-bien" in url, lambda route: route.fulfill(json={}))
+    expect(page.locator("#news")).to_contain_text("Trang gặp lỗi khi cập nhật")
+
+    page.context.unroute_all()
+    house.setup["state"] = "open"
+
+    expect(page.locator("#choose")).to_be_visible()
+    expect(page.locator("#news")).to_be_empty()
+
+
 def test_a_later_round_is_named_in_the_heading(page):
     with desk(QUESTIONS, bound={"x_round": 2}) as house:
         sign_in(page, house)

@@ -107,27 +107,15 @@ class SecretProgress:
             case "keys":
                 rounds = (keys.committed, keys.published, keys.sealed, keys.confirmed)
                 return next(filter(None, map(self._trustees_not_in, rounds)), [])
-            case "confirming":
-                return self._trustees_not_in(election.drilled)
-            case "decrypting":
-                offices = (office for _, group in self.missing_decryptions for office in group)
-                return [*dict.fromkeys(offices)]
+            case "confirming" | "decrypting":
+                return trustees_awaited_for_key(election, self.ballot)
             case _:
                 return []
 
     @property
     def missing_decryptions(self) -> list[tuple[int, list[str]]]:
         """For each group below its threshold, the number of shares that it lacks and the trustees who have one."""
-        seats = self.election.keys.seats
-        decrypted = self.election.decrypted.keys()
-        thresholds = {frozenset(seat.peers): seat.threshold for seat in seats}
-        missing = []
-        for peers, threshold in thresholds.items():
-            count = threshold - len(decrypted & peers)
-            others = {seat.owner for seat in seats} - peers
-            if count > 0:
-                missing.append((count, self._trustees_not_in(others.union(decrypted))))
-        return missing
+        return _missing_decryptions(self.election)
 
     @property
     def awaited_voters(self) -> frozenset[str]:
@@ -156,8 +144,37 @@ class SecretProgress:
             yield "unused"
 
     def _trustees_not_in(self, owners: Container[int]) -> list[str]:
-        sources = (seat.source for seat in self.election.keys.seats if seat.owner not in owners)
-        return [source.rpartition("/")[2] for source in dict.fromkeys(sources)]
+        return _trustees_not_in(self.election, owners)
+
+
+def trustees_awaited_for_key(election: Election, ballot: Ballot | None) -> list[str]:
+    """Return the offices that have yet to confirm a finished key or, once the *ballot* has closed, to use it."""
+    if election.is_voided or election.result:
+        return []
+    if ballot is None:
+        return _trustees_not_in(election, election.drilled)
+    if ballot.state == "open" or ballot.mode != "secret":
+        return []
+    offices = (office for _, group in _missing_decryptions(election) for office in group)
+    return [*dict.fromkeys(offices)]
+
+
+def _missing_decryptions(election: Election) -> list[tuple[int, list[str]]]:
+    seats = election.keys.seats
+    decrypted = election.decrypted.keys()
+    thresholds = {frozenset(seat.peers): seat.threshold for seat in seats}
+    missing = []
+    for peers, threshold in thresholds.items():
+        count = threshold - len(decrypted & peers)
+        others = {seat.owner for seat in seats} - peers
+        if count > 0:
+            missing.append((count, _trustees_not_in(election, others.union(decrypted))))
+    return missing
+
+
+def _trustees_not_in(election: Election, owners: Container[int]) -> list[str]:
+    sources = (seat.source for seat in election.keys.seats if seat.owner not in owners)
+    return [source.rpartition("/")[2] for source in dict.fromkeys(sources)]
 
 
 def unfinished_ballots(

@@ -11,6 +11,9 @@ import { at, inLanguage, CLOSED, made, MALFORMED, OTHER_RECEIPT, WRONG } from ".
 
 const VOTE_CAST_TYPE = "thidua.ballots.secret-vote-cast.v1";
 const CODE_LENGTH = 15;
+/** The votes that this page sent without getting a receipt, by tracker. Any of them may be in the box. */
+const unanswered = new Map();
+let explained = { count: 0, isOwn: false };
 
 /** Set up the confirmation screen and return a function that shows it for given choices; `check` looks up a cast vote. */
 export function casting(setup, encrypting, fetchSetup, check, { voter, keptCode }) {
@@ -92,11 +95,13 @@ export function casting(setup, encrypting, fetchSetup, check, { voter, keptCode 
     try {
       event ??= await newEvent(key);
       if (event === null) return refuse(CLOSED, "", { instead: true });
+      unanswered.set(prepared.tracker, prepared);
       const receipt = await signAndSend({ door: setup.door, origin: setup.origin, event }, key);
+      unanswered.delete(prepared.tracker);
       if (receipt.tracker !== prepared.tracker) return refuse(OTHER_RECEIPT, prepared.tracker);
       await keepTracker(prepared);
       showReceipt(setup, prepared, receipt, () => check({ tracker: receipt.tracker, signer: key, position: receipt.position }));
-      prepared.member.votes += 1;
+      prepared.member.votes = event.data.sequence;
       turn += 1;
       choices = null;
       prepared = null;
@@ -159,6 +164,23 @@ export function casting(setup, encrypting, fetchSetup, check, { voter, keptCode 
     show("confirm");
     prepare();
   };
+}
+
+/** Return the news that the box has `count` votes of the unit, which is more than this page has receipts for. */
+export async function describeNewVote(count, fetchBox) {
+  if (explained.count !== count) {
+    let isOwn = false;
+    for (const [tracker, sent] of unanswered) {
+      if ((await fetchBox(tracker)).vote?.state !== "counts") continue;
+      isOwn = true;
+      await keepTracker(sent);
+    }
+    explained = { count, isOwn };
+    // The status line may still say that the unit has not voted.
+    say();
+  }
+  if (explained.isOwn) return [inLanguage("Phiếu vừa gửi từ máy này đã vào hòm.", "The vote that this device sent is in the box.")];
+  return [inLanguage("Đơn vị vừa bỏ phiếu trên một máy khác.", "Your unit has just voted on another device.")];
 }
 
 function sayNotCast({ name, votes }) {

@@ -1,6 +1,6 @@
 /** The voting page's entry point, which fetches and validates the ballot and moves between the screens. */
 
-import { casting } from "./casting.js";
+import { casting, describeNewVote } from "./casting.js";
 import { checking } from "./checking.js";
 import { answered, choice, fields } from "./choosing.js";
 import { fetchInTime } from "./deadline.js";
@@ -223,11 +223,10 @@ async function follow(setup) {
     return [news, button];
   }
 
-  await followBallot(setup, (progress) => {
+  await followBallot(setup, () => voter?.unit, (progress) => {
     if (checkRegistration === null) {
-      const hasVotedElsewhere = !at("choose").hidden && progress.votes[voter?.unit] > voter?.votes;
-      if (hasVotedElsewhere) return [inLanguage("Đơn vị vừa bỏ phiếu trên một máy khác.", "Your unit has just voted on another device.")];
-      return [];
+      const hasNewVote = !at("choose").hidden && progress.votes[voter?.unit] > voter?.votes;
+      return hasNewVote ? describeNewVote(progress.votes[voter.unit], fetchBox) : [];
     }
     if (progress.state !== "registering") return moveOn(leaveRegistration, inLanguage("Hòm phiếu đã mở.", "The ballot is open."));
     const startAgain = checkRegistration(progress);

@@ -14,6 +14,14 @@ const ERROR = [
   "Máy chủ đang báo lỗi: cuộc bỏ phiếu có thể đã chuyển bước. Trang tự thử lại.",
   "The server reports an error: the ballot may have moved on. This page tries again.",
 ];
+const FAILED = [
+  "Trang gặp lỗi khi cập nhật và sẽ tự thử lại. Nếu vẫn thấy dòng này, hãy tải lại trang.",
+  "This page failed to update, and tries again. If this stays, reload it.",
+];
+const AWAITED = [
+  "Đang chờ người giữ khóa của đơn vị mình: hãy về hội nghị và mở trang giữ khóa.",
+  "Your unit's trustee is awaited: go back to the conference and open the trustee's page.",
+];
 const SIGNED_OUT = [
   "Phiên đăng nhập đã hết nên trang không tự cập nhật. Hãy tải lại trang.",
   "Your session has ended, so this page does not update. Reload it.",
@@ -95,12 +103,28 @@ async function readProgress() {
   }
 }
 
+/** Bring the page up to date. An error is reported, so that the next answer is still asked for. */
+async function showProgress(setup, progress, onProgress, unit) {
+  try {
+    const own = await onProgress(progress);
+    showDeadline(progress.state === "open" && progress.closes && new Date(progress.closes));
+    const calls = progress.awaited_trustees.includes(unit()) ? [inLanguage(...AWAITED)] : [];
+    if (showMovingOn(setup, progress, ...calls)) return;
+    if (own.length === 0 && calls.length > 0) showNews(calls[0], linkToConference());
+    else showNews(...own);
+  } catch (error) {
+    console.error(error);
+    showNews(inLanguage(...FAILED));
+  }
+}
+
 /**
  * Follow the ballot of `setup` for as long as the page is open.
  *
+ * `unit` returns the code of the unit that votes here, if that is known.
  * `onProgress` receives each answer. It may move to another screen, and returns that screen's own news: `[text, action]` or `[]`.
  */
-export async function followBallot(setup, onProgress) {
+export async function followBallot(setup, unit, onProgress) {
   let last = null;
   for (;;) {
     while (document.hidden)
@@ -108,9 +132,7 @@ export async function followBallot(setup, onProgress) {
     const { progress, failure } = await readProgress();
     if (progress !== undefined) {
       last = progress;
-      const own = await onProgress(progress);
-      showDeadline(progress.state === "open" && progress.closes && new Date(progress.closes));
-      if (!showMovingOn(setup, progress)) showNews(...own);
+      await showProgress(setup, progress, onProgress, unit);
     } else if (last?.state === "closed") {
       showMovingOn(setup, last, inLanguage(...failure));
     } else {
