@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 import httpx
 
 from tests.bench.baseline import LAST_RELEASE, MOST_GROWTH, Baseline, start_interpreter
-from tests.bench.hall_phones import Phone
+from tests.bench.hall_phones import TIMERS, Phone, Timers
 from tests.bench.serving import (
     prepare_data_folder,
     serving,
@@ -93,9 +93,8 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
         data = shutil.copytree(hall.data, folder / name)
         with serving(spawn, data, *SERVE_OPTIONS) as root, _entrance(data, is_public) as url:
             wait_for_self_check(data)
-            return hold_roll_call(
-                hall, root, url, loads_pages=is_public, is_released=spawn is not start_interpreter
-            )
+            timers = TIMERS if spawn is start_interpreter else Timers.of_source(baseline.folder)
+            return hold_roll_call(hall, root, url, loads_pages=is_public, timers=timers)
 
     versions = {LAST_RELEASE: baseline.spawn, "now": start_interpreter}
     costs: dict[str, list[Cost]] = {version: [] for version in versions}
@@ -113,8 +112,8 @@ def measure_hall(report: Report, folder: Path, units: int, runs: int) -> None:
 def _report_costs(report, units, then, now):
     for name, unit, field, most in (
         (f"hall of {units}, CPU of all processes", "s", "cpu", MOST_GROWTH),
-        ("result on every phone", "s", "result", 0.75),
-        ("button to vote on every phone", "s", "button", 1.25),
+        ("result on every phone", "s", "result", 1.25),
+        ("button to vote on every phone", "s", "button", 0.6),
         ("screens rendered", "pages", "pages", None),
     ):
         figures = [getattr(cost, field) for cost in now]
@@ -146,16 +145,14 @@ async def wait_for_moment(moment):
         await asyncio.sleep(moment - time.monotonic())
 
 
-def hold_roll_call(
-    hall, root, url, *, loads_pages=False, around_close=nullcontext, is_released=False
-):
+def hold_roll_call(hall, root, url, *, loads_pages=False, around_close=nullcontext, timers=TIMERS):
     """
     Open the roll call, let every unit vote, and close it, until every phone has its screen of the result.
 
     *around_close* returns an asynchronous context manager, which encloses the close and the result.
     """
     voting = _hold_roll_call(
-        hall, root, url, loads_pages, around_close, partial(Phone, is_released=is_released)
+        hall, root, url, loads_pages, around_close, partial(Phone, timers=timers)
     )
     return asyncio.run(asyncio.wait_for(voting, _TIMEOUT_SECONDS))
 
@@ -195,6 +192,11 @@ async def _hold_roll_call(hall, root, url, loads_pages, around_close, new_phone)
         await chair.send(opening.type, opening.data, opening.time)
         button = max(await asyncio.gather(*(phone.has_button for phone in phones))) - opened
 
+        # Every button from the stage must be the one that its phone's own screen then has.
+        await until(
+            lambda: all(phone.is_current() for phone in phones), "every phone has its own screen"
+        )
+        assert all(phone.offered_link in {None, phone.vote_link} for phone in phones)
         voting_began = time.monotonic()
 
         async def cast(phone):

@@ -17,7 +17,7 @@ from services.tools.caretaker.backup_state import WORK_FOLDER
 from tests.bench.baseline import LAST_RELEASE, Baseline, start_interpreter
 from tests.bench.caretakers import is_archive_checked, serving_with_backup
 from tests.bench.hall import SERVE_OPTIONS, hold_roll_call, prepare_hall, wait_for_moment
-from tests.bench.hall_phones import PACE, SPREAD, YIELD
+from tests.bench.hall_phones import TIMERS
 from tests.bench.serving import let_run, serving, site_url
 from tests.bench.stored_evidence import store_evidence, wait_until_recorded
 from thidua.testing.waiting import until, wait_until
@@ -112,7 +112,7 @@ def _hold(one: Round, *, has_backup: bool) -> float:
 
 async def _settle(installation: Installation) -> None:
     """Wait for the work that follows the votes, which would otherwise differ in a round that waits for a backup."""
-    await wait_for_moment(time.monotonic() + PACE + YIELD + SPREAD)
+    await wait_for_moment(time.monotonic() + TIMERS.pace + TIMERS.yielding + TIMERS.spread)
     await until(lambda: is_archive_checked(installation.data), "the archive's check")
 
 

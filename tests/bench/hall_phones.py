@@ -6,17 +6,35 @@ import re
 import time
 from html import unescape
 from http import HTTPStatus
+from typing import NamedTuple
 
 from services.portal.core.desk.request_context import ROOT
-from tests.bench.page_scripts import WAIT_SECONDS, script_constant
+from tests.bench.page_scripts import script_constant
+from tests.support.paths import ROOT as REPOSITORY
 from thidua.client._access import ACCESS_HEADER
 from thidua.client.door_client import JOSE
 from thidua.deciding.log_index import ChainHead
 
-PACE, YIELD, SPREAD = (
-    script_constant("features/conference/static/hall_follower.js", name) / 1000
-    for name in ("PACE_MS", "YIELD_MS", "SPREAD_MS")
-)
+
+class Timers(NamedTuple):
+    """The seconds of one release's scripts."""
+
+    pace: float
+    yielding: float
+    spread: float
+    wait: int
+
+    @classmethod
+    def of_source(cls, root):
+        follower = "features/conference/static/hall_follower.js"
+        names = ("PACE_MS", "YIELD_MS", "SPREAD_MS")
+        return cls(
+            *(script_constant(follower, name, root) / 1000 for name in names),
+            script_constant("core/desk/static/following.js", "WAIT_SECONDS", root),
+        )
+
+
+TIMERS = Timers.of_source(REPOSITORY)
 _LIVE = re.compile(r'<div class="room"(.*?)>', re.DOTALL)
 _VOTE_LINK = re.compile(r'id="first" href="([^"]*vote-cast[^"]*)"')
 _RESULT = '<p class="what">Kết quả</p>'
@@ -25,13 +43,13 @@ _RESULT = '<p class="what">Kết quả</p>'
 class Phone:
     """A phone that runs ``following.js`` and ``hall_follower.js``. ``refused`` collects the statuses 429 and 503."""
 
-    def __init__(self, client, publisher, cycle, *, is_released=False):
-        # The script of release 0.11.0 gives those who follow everything only their own screens.
-        self._is_released = is_released
+    def __init__(self, client, publisher, cycle, timers=TIMERS):
+        self._timers = timers
         self.unit = publisher.source.rpartition("/")[2]
         self.pages = 0
         self.refused = []
         self.vote_link = None
+        self.offered_link = None
         self.has_button = asyncio.get_running_loop().create_future()
         self.has_result = asyncio.get_running_loop().create_future()
         self._client = client
@@ -66,16 +84,24 @@ class Phone:
     def _show(self, html):
         link = _VOTE_LINK.search(html)
         # The presiding unit's step is the table of hands, with a link to its own vote.
+        if link:
+            self.vote_link = unescape(link[1])
         if (link or 'class="hand-grid"' in html) and not self.has_button.done():
-            self.vote_link = link and unescape(link[1])
             self.has_button.set_result(time.monotonic())
         # Until the button, the stage still has the result of the ballot before.
         if _RESULT in html and self.has_button.done() and not self.has_result.done():
             self.has_result.set_result(time.monotonic())
 
+    def _take_offer(self, offer):
+        """Show the stage's button to vote. The stage of a release without one has no offer."""
+        if offer and self.unit in offer["units"] and not self.has_button.done():
+            self.offered_link = f"{ROOT}/{self.unit}/{offer['task']}"
+            self.has_button.set_result(time.monotonic())
+
     async def open_voting_page(self):
         """Load the vote's form with its styles and scripts, as a browser with an empty cache does."""
-        page = self.vote_link and await self.get(self.vote_link)
+        link = self.offered_link or self.vote_link
+        page = link and await self.get(link)
         if not page:
             return
         seen = set()
@@ -122,12 +148,12 @@ class Phone:
         tag = ""
         after = self._own["position"]
         while True:
-            query = {"wait": WAIT_SECONDS, "after": after}
+            query = {"wait": self._timers.wait, "after": after}
             response = await self.get(
                 self._own["stage"], params=query, headers={"if-none-match": tag}
             )
             if response is None:
-                self._schedule(SPREAD * self._random.random())
+                self._schedule(self._timers.spread * self._random.random())
                 continue
             tag = response.headers["etag"]
             self._part = response.json()
@@ -142,19 +168,20 @@ class Phone:
         since_fetch = time.monotonic() - self._fetched_at
         is_ahead = part["phase"] != own["phase"]
         if "follows-all" in own:
-            if is_ahead and not self._is_released:
+            if is_ahead:
                 self._show(part["stage"])
-            self._schedule(YIELD - since_fetch)
+            self._schedule(self._timers.yielding - since_fetch)
             return
         has_voted = part["votes"].get(self.unit, 0) > int(own["position"])
         is_outdated = part["version"] != own["version"] or has_voted
         if is_ahead or not is_outdated:
             self._show(part["stage"])
-        delay = YIELD + SPREAD * self._random.random()
+        delay = self._timers.yielding + self._timers.spread * self._random.random()
         if is_ahead:
+            self._take_offer(part.get("offer"))
             self._schedule(delay)
         elif is_outdated:
-            self._schedule(max(delay, PACE - since_fetch))
+            self._schedule(max(delay, self._timers.pace - since_fetch))
 
     def _schedule(self, delay):
         due_at = time.monotonic() + delay

@@ -5,9 +5,9 @@ import re
 from tests.support.paths import ROOT
 
 
-def script_constant(script, name):
+def script_constant(script, name, root=ROOT):
     return int(
-        re.search(rf"const {name} = (\d+);", (ROOT / "services/portal" / script).read_text())[1]
+        re.search(rf"const {name} = (\d+);", (root / "services/portal" / script).read_text())[1]
     )
 
 

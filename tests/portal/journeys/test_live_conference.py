@@ -12,8 +12,17 @@ import pytest
 import time_machine
 from playwright.sync_api import expect
 
-from tests.portal.features.conference.hall import ONE_FLAG, ranked_cluster
+from tests.portal.features.conference.hall import (
+    ONE_FLAG,
+    half_a_minute_later,
+    hands,
+    open_first_vote,
+    ranked_cluster,
+    take,
+)
 from tests.portal.features.hand_over.secretary import secretary
+from tests.portal.features.workspace.grid_page import finish
+from tests.portal.features.workspace.office import CYCLE, THIS_YEAR
 from tests.portal.journeys import hand_over
 from tests.portal.journeys.user import POLLING
 from tests.portal.support.sitting import open_keys
@@ -315,6 +324,42 @@ def test_a_phone_hides_its_button_until_it_has_caught_up_and_a_receipt_leads_to_
         ).to_be_visible()
         for person in (chair, voter, slow):
             person.page.goto("about:blank")
+    errors[:] = [error for error in errors if not POLLING.search(error)]
+
+
+def test_a_phone_votes_before_it_has_its_screen_and_its_receipt_leads_to_the_pledge(
+    new_page, errors, tmp_path
+):
+    office = finish(ranked_cluster(tmp_path, cells=ONE_FLAG))
+    chair, member = (office.unit(unit) for unit in ("AA", "DD"))
+    with office.desk as desk:
+        voter = Attendee(new_page(), PHONE, member)
+        screen = f"/ban-lam-viec/DD/hoi-nghi/{CYCLE}"
+        voter.page.goto(desk.url(screen))
+        voter.page.route(f"**{screen}", lambda route: None)
+
+        finish(open_first_vote(chair))
+
+        expect(voter.page.locator("#vote-offer a")).to_be_visible()
+        voter.go(re.compile("^Biểu quyết"))
+        voter.page.unroute_all()
+        voter.votes_for("CC")
+        finish(take(chair, hands("CC", ("AA", "BB", "CC", "EE"))))
+        with half_a_minute_later():
+            finish(take(chair))
+            voter.sees("Biểu quyết đã kết thúc", "#receipt")
+            expect(voter.page.locator("#awaited")).to_be_hidden()
+
+            next_year = {
+                "quy-che/can-cu": "Quyết định số 2",
+                "lanh-dao/0": "AA",
+                "lanh-dao/1": "BB",
+            }
+            finish(office.sign(next_year, THIS_YEAR))
+            finish(take(chair, item="Pledge"))
+
+            expect(voter.step.get_by_role("button", name="Ký giao ước")).to_be_visible()
+        voter.page.goto("about:blank")
     errors[:] = [error for error in errors if not POLLING.search(error)]
 
 

@@ -45,11 +45,15 @@ from thidua.contracts.ballots import RollCallClosed
 from thidua.contracts.units import ClockAdvanced
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.renderer import Renderer
+    from services.portal.features.conference.steps.step import Step
+    from services.portal.features.secret_ballots.secret_tasks import SecretTask
 
 PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
 _JOIN: Final = "/hoi-nghi"
@@ -210,6 +214,7 @@ class _ConferencePage(DeskPages):
         follows_all = may_record or screen.presides or is_projected
         join = f"{site}{formatter.root}{ROOT}{_JOIN}/{cycle}"
         agenda = Agenda(screen, start, way)
+        duties = secret_tasks(request, cycle, hall.state)
         return self.render_page(
             "conference.html",
             f"{ROOT}/{request.code}/hoi-nghi/{cycle}",
@@ -238,7 +243,8 @@ class _ConferencePage(DeskPages):
             },
             agenda=agenda,
             headline=choose_headline(screen, agenda, view, hall.announcement),
-            secret_tasks=secret_tasks(request, cycle, hall.state),
+            secret_tasks=duties,
+            calls=_calls(None if view.running_ballot else agenda.step, duties),
             closing_rule=closing_rule,
             trustee_path=trustee_path,
             voiding_path=voiding_path,
@@ -258,6 +264,14 @@ class _ConferencePage(DeskPages):
             now=request.now,
             clock=_clock_task(screen),
         )
+
+
+def _calls(step: Step | None, duties: Sequence[SecretTask]) -> list[str]:
+    """Return the titles of what the meeting awaits from the visitor, for a phone that shows a receipt instead of this screen."""
+    titles = [task.title for task in duties if task.duty not in {"unused", "destroying"}]
+    if step and (step.button or step.link):
+        titles.append(step.title)
+    return titles
 
 
 def _clock_task(screen: Screen) -> Task | None:

@@ -16,6 +16,7 @@ from services.portal.features.conference.hall import Hall
 from services.portal.features.conference.headline import choose_headline
 from services.portal.features.conference.steps.agenda import Agenda
 from services.portal.features.conference.steps.step import Screen
+from services.portal.features.conference.vote_offer import vote_offer
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts._subject import parse_subject
 
@@ -80,5 +81,6 @@ class _Stage(DeskPages):
             "phase": hall.changes.phase,
             "version": hall.changes.version,
             "votes": hall.changes.votes,
+            "offer": vote_offer(screen),
         }
         return Part(position, content)

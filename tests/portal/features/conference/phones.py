@@ -33,6 +33,8 @@ class Phones:
         self.render = partial(_Stage(state.read_models, renderer, state.ledger, "vi").render, cycle)
         self.spared = 0
         """How often a phone showed a new stage without fetching its screen."""
+        self.offered = 0
+        """How often the stage had a phone's button to vote."""
         self._client = client
         self._cycle = cycle
         self._screens = dict.fromkeys(units)
@@ -49,11 +51,23 @@ class Phones:
                 fresh.get_element_by_id("stage").text_content()
             )
             assert not _is_outdated(fresh, part, unit)
+            self._check_offer(part.content["offer"], unit, fresh)
             if kept is None or _is_outdated(kept, part, unit):
                 self._screens[unit] = fresh
                 continue
             self.spared += int(kept.get("data-position")) < part.position
             assert parts_of(kept) | {"stage": ""} == parts_of(fresh) | {"stage": ""}
+
+    def _check_offer(self, offer, unit, screen):
+        """Assert that the stage offers a unit exactly the first vote that its own screen does."""
+        own = screen.xpath(
+            ".//*[@id='step'][h2[starts-with(., 'Việc của')]]//a[contains(@href, '/vote-cast.')]"
+        )
+        offered = []
+        if offer and unit in offer["units"]:
+            offered.append((f"/ban-lam-viec/{unit}/{offer['task']}", offer["title"]))
+            self.offered += 1
+        assert offered == [(link.get("href"), link.text) for link in own]
 
 
 def _is_outdated(screen, part, unit):

@@ -26,6 +26,7 @@ async def test_a_phone_that_the_stage_does_not_send_for_its_screen_already_has_i
             await phones.check()
             desk.play_on(lambda other, line=line: other is not line)
     assert phones.spared > 3
+    assert phones.offered > 0
 
 
 def at_first_vote(folder):
@@ -57,7 +58,7 @@ def test_the_stage_names_a_voter_only_with_the_position_of_her_vote(tmp_path):
     vote = desk.next_line
     play_line(desk)
     content = render(None, 0).content
-    assert content.keys() == {"stage", "phase", "version", "votes"}
+    assert content.keys() == {"stage", "phase", "version", "votes", "offer"}
     assert content["votes"] == {vote.publisher: len(desk.door.raw)}
 
 

@@ -27,8 +27,22 @@ function keepInput(form, fresh) {
 /** Each part's markup as the server sent it. */
 const sent = new Map([...place.querySelectorAll("[data-part]")].map((part) => [part.id, part.innerHTML.trim()]));
 
+/** Show the button to vote that the stage offers this unit, or hide it. */
+function showVoteOffer(offer) {
+  const box = document.getElementById("vote-offer");
+  if (box === null) return;
+  box.hidden = offer === null;
+  if (offer === null) return;
+  const bar = box.querySelector(".step-bar");
+  // The same link stays, so that a new stage does not take it from under her finger.
+  const link = bar.firstElementChild ?? bar.appendChild(document.createElement("a"));
+  Object.assign(link, { className: "main", href: `${box.dataset.desk}/${offer.task}` });
+  if (link.textContent !== offer.title) link.textContent = offer.title;
+}
+
 function take(fresh) {
   place.classList.remove("behind");
+  showVoteOffer(null);
   place.dataset.position = fresh.dataset.position;
   const focused = document.activeElement;
   for (const part of fresh.querySelectorAll("[data-part]")) {
@@ -47,9 +61,10 @@ function take(fresh) {
   if (focused?.id && !focused.isConnected) document.getElementById(focused.id)?.focus({ preventScroll: true });
 }
 
-function showStage({ stage }, isAhead) {
+function showStage({ stage, offer }, isAhead) {
   // Its buttons and lists belong to an earlier phase.
   place.classList.toggle("behind", isAhead);
+  showVoteOffer(isAhead && offer?.units.includes(place.dataset.code) ? offer : null);
   if (sent.get("stage") === stage.trim()) return;
   sent.set("stage", stage.trim());
   document.getElementById("stage").innerHTML = stage;

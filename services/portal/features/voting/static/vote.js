@@ -22,7 +22,7 @@ const { draft } = form.dataset;
 /** The log position of the vote that this page signed. */
 let signedAt = 0;
 let hall = null;
-let ballotAtReceipt = null;
+let atReceipt = null;
 
 async function fetchReview(fields) {
   try {
@@ -54,13 +54,21 @@ function showOwnVote(screen) {
     return;
   }
   place.replaceChildren(...screen.querySelectorAll(own));
-  leadOn(screen.dataset.ballot);
+  leadOn(screen.dataset.ballot, JSON.parse(screen.dataset.calls));
 }
 
-/** Go from the receipt to the conference when the next ballot begins. One that had begun already hides no receipt. */
-function leadOn(ballot) {
-  ballotAtReceipt ??= ballot;
-  if (![ballotAtReceipt, place.dataset.ballot, ""].includes(ballot)) location.assign(place.dataset.screen);
+/**
+ * Go from the receipt to the conference when the next ballot begins, or the meeting `calls` on this unit.
+ *
+ * What had begun already hides no receipt, and is named on it instead.
+ */
+function leadOn(ballot, calls) {
+  atReceipt ??= { ballot, calls };
+  const awaited = document.getElementById("awaited");
+  awaited.hidden = calls.length === 0;
+  awaited.querySelector("strong").textContent = calls.join("; ");
+  const isNextBallot = ![atReceipt.ballot, place.dataset.ballot, ""].includes(ballot);
+  if (isNextBallot || calls.some((call) => !atReceipt.calls.includes(call))) location.assign(place.dataset.screen);
 }
 
 function followVote() {
