@@ -23,6 +23,7 @@ from services.portal.core.workspace.facts import AskedInReview, Fact
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.rulebook.default_rules import default_regulation
 from services.portal.features.rulebook.further_rules import OF_REGULATION, RuleCells, folded_table
+from services.portal.features.rulebook.stated_rules import stated_regulation
 from services.portal.features.rulebook.title_cells import TitleCells
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -257,4 +258,5 @@ def _tables(year: YearEditor, cells: _RegulationCells) -> list[Table]:
             [*cells.further.cells.values()],
             "quy-dinh-khac",
         ),
+        *stated_regulation(year),
     ]

@@ -15,6 +15,7 @@ from services.portal.core.workspace.cells import (
     number_cell,
 )
 from services.portal.features.rulebook.further_rules import folded_table
+from services.portal.features.rulebook.stated_rules import question_name, stated_rulebook
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -58,7 +59,20 @@ def rulebook_tables(year: YearEditor, rulebook: RulebookCells) -> Iterator[Table
     )
     yield from rulebook.items.tables(year)
     if rulebook.settings:
-        yield fields(t("Quy chế của Cụm", "The cluster's rules"), *rulebook.settings)
+        settings = rulebook.settings._replace(hands=_with_limit(year, rulebook.settings.hands))
+        yield fields(t("Quy chế của Cụm", "The cluster's rules"), *settings)
     if rulebook.further:
         title = t("Quy định khác của Cụm", "The cluster's other rules")
         yield folded_table(title, rulebook.further, "quy-dinh-cum")
+    yield from stated_rulebook(year)
+
+
+def _with_limit(year: YearEditor, hands: Cell) -> Cell:
+    """Return the cell that allows a show of hands, with the questions to which that is limited."""
+    rulebook = year.frame.rulebook
+    if rulebook is None or not rulebook.by_hands:
+        return hands
+    if all(question.about in rulebook.by_hands for question in rulebook.voting.questions):
+        return hands
+    names = "; ".join(question_name(year, about) for about in rulebook.by_hands)
+    return replace(hands, note=f"{year.t('Chỉ với', 'Only for')}: {names}.")
