@@ -15,9 +15,13 @@ from services.reporting.projections.officers.seat_sentences import describe_duty
 from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.rulebook.rules import is_registration_required, title_names
+from services.reporting.projections.rulebook.rules import (
+    find_rulebook,
+    is_registration_required,
+    title_names,
+)
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.scoring.score_queries import list_adjustments, read_unit_scores
 from services.reporting.projections.voting.ballot_queries import (
     ballot_details,
     ballot_names,
@@ -36,6 +40,7 @@ from thidua.contracts import scoring as s
 from thidua.contracts import secret_ballots as secret
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
+from thidua.contracts.base import format_points
 from thidua.text import display_date, display_moment, display_number
 from thidua.words.codes import WORDS
 
@@ -207,6 +212,23 @@ def _with_scored_points(read: ReadSnapshot, entry: TimelineEntry) -> str:
     )
 
 
+def _with_bonus_limit(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence about a bonus, and say if the limit keeps some of the unit's bonus points from counting."""
+    book = find_rulebook(read, entry.subject)
+    limit = book.rules.scoring.bonus_cap if book else None
+    rows = list_adjustments(read, entry.subject, entry.facts["unit"])
+    bonuses = [row for row in rows if row["kind"] == "bonus"]
+    total = sum((Decimal(row["points"]) for row in bonuses), Decimal(0))
+    is_bonus = any(row["position"] == entry.position for row in bonuses)
+    if not is_bonus or limit is None or total <= limit:
+        return entry.vi
+    return _followed_by(
+        entry.vi,
+        f"Đơn vị có tổng cộng {_points(format_points(total))} điểm thưởng, "
+        f"nhưng chỉ được tính tối đa {_points(format_points(limit))} điểm",
+    )
+
+
 def _with_deadline(read: ReadSnapshot, entry: TimelineEntry) -> str:
     """Return the sentence about a returned dossier, followed by the last day for completing it."""
     owed = read_award_progress(read, entry.subject).dossiers.get(entry.unit or "")
@@ -243,6 +265,7 @@ _FULLER_KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, TimelineEntry
     s.ScoresAgreed: _with_scored_points,
     u.CrossCheckRecordedV3: _with_scored_points,
     u.CycleEventWithdrawn: _with_closed_scoring,
+    u.PointsAdjusted: _with_bonus_limit,
     u.ProtestResolvedV2: _with_answered_points,
 }
 _FULLER_SENTENCES: Final = {

@@ -11,6 +11,7 @@ from services.reporting.columns import (
     define_table,
     event_hash_column,
     integer_column,
+    json_column,
     position_column,
     text_column,
     timestamp_column,
@@ -49,9 +50,27 @@ eligibility_findings = define_table(
     text_column("fact", "sự việc", "fact"),
     event_hash_column("event", "mã băm sự kiện căn cứ", "hash of the supporting event"),
 )
+eligibility_changes = define_table(
+    "eligibility_changes",
+    "Các lần kết luận về điều kiện xét thay đổi",
+    "Each unit's first verdict on a title, and each change to it",
+    code_column("cycle", key=True),
+    code_column("title", key=True),
+    code_column("unit", key=True),
+    integer_column("number", "số thứ tự của kết luận", "number of the verdict", key=True),
+    boolean_column("eligible", "đủ điều kiện", "eligible"),
+    json_column("failed", "các điều kiện không đạt", "rules that are not satisfied"),
+    position_column(),
+)
 
 ELIGIBILITY = Projection(
-    "eligibility", "Điều kiện xét", "Eligibility", 1, eligibilities, eligibility_findings
+    "eligibility",
+    "Điều kiện xét",
+    "Eligibility",
+    2,
+    eligibilities,
+    eligibility_findings,
+    eligibility_changes,
 )
 
 
@@ -68,6 +87,21 @@ def _on_eligibility_determined(
         for old in rows.where(eligibility_findings, cycle=entry.subject):
             rows.delete(eligibility_findings, entry.subject, old["title"], old["unit"], old["rule"])
     for line in data.rows:
+        key = {"cycle": entry.subject, "title": line.title, "unit": line.unit}
+        earlier = sorted(rows.where(eligibility_changes, **key), key=lambda row: row["number"])
+        failed = [finding.rule for finding in line.findings if not finding.holds]
+        if not earlier or (earlier[-1]["eligible"], earlier[-1]["failed"]) != (
+            line.eligible,
+            failed,
+        ):
+            rows.put(
+                eligibility_changes,
+                **key,
+                number=len(earlier) + 1,
+                eligible=line.eligible,
+                failed=failed,
+                position=entry.position,
+            )
         rows.put(
             eligibilities,
             cycle=entry.subject,

@@ -58,6 +58,10 @@ def played(tmp_path_factory):
         ("2025/van-ban/ke-hoach/ca-nam", SUM),
         ("2025/van-ban/bao-cao-tong-ket/ca-nam", "0/9 (chưa đến hạn)"),
         ("2026/van-ban/bao-cao-tong-ket/ca-nam", "Bệnh viện Mắt Bình Khê | 5 (lũy kế 10)"),
+        (
+            "2026/van-ban/bao-cao-tong-ket/ca-nam",
+            "ít nhất 88%, đã điều chỉnh từ mức giao ước là ít nhất",
+        ),
         ("2026/diem", "Điểm trừ của cơ quan chủ trì | | | | | | | 5 |"),
         ("2025/quy-che", "| 3 | 1 Tập thể được gấp 2 lần"),
     ],
@@ -83,6 +87,13 @@ async def test_the_councils_vote_is_not_denied_where_it_is_listed(played):
 
     assert re.search(r"đạt: cần \d+ phiếu trong \d+ thành viên", page)
     assert "không có số phiếu của Hội đồng" not in page
+
+
+async def test_an_english_sentence_gives_a_time_as_it_is_in_vietnam(played):
+    page = await text(played.site, "/en/su-kien?type=thidua.ballots.conference-convened.v1")
+
+    assert "2025-12-10 08:00 (Vietnam time)" in page
+    assert ".000Z" not in page
 
 
 async def test_the_english_rules_know_an_issuer_by_its_vietnamese_name(played):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 from datetime import date
+from decimal import Decimal
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
@@ -284,8 +285,13 @@ class DocumentData:
         return self.formatter.targets(last_pledge_year(self.read, self.cycle))
 
     def format_target(self, target: PledgeTarget) -> str:
-        """Format a pledge target as it was on the document's date."""
-        return self.target_wording.target(target, self.target_value(target))
+        """Format a pledge target as it was on the document's date, and as it was pledged if it has been revised."""
+        value = self.target_value(target)
+        text = self.target_wording.target(target, value)
+        if Decimal(value) == Decimal(target.first_value):
+            return text
+        pledged = self.target_wording.limit(target, Decimal(target.first_value))
+        return f"{text}, đã điều chỉnh từ mức giao ước là {pledged}"
 
     def target_value(self, target: PledgeTarget) -> str:
         """Return the value of a pledge target on the document's date."""

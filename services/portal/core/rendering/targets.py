@@ -52,7 +52,7 @@ class TargetWording:
 
     def target(self, target: Target, value: str | None = None) -> str:
         """Return a target, such as ``ít nhất 80%``, with the years that count. *value* replaces its present one."""
-        limit = self._limit(target, Decimal(value or target.value))
+        limit = self.limit(target, Decimal(value or target.value))
         if years := self.counted_years(target.years):
             return f"{limit} ({years})"
         return limit
@@ -88,7 +88,8 @@ class TargetWording:
             return f"{met}/{reported} ({self._formatter.t('chưa đến hạn', 'not due yet')})"
         return f"{met}/{reported}"
 
-    def _limit(self, target: Target, value: Decimal) -> str:
+    def limit(self, target: Target, value: Decimal) -> str:
+        """Return a target at *value*, without the years that count."""
         formatter = self._formatter
         if is_pass_fail_limit(target.sense, value, target.measure):
             return formatter.pass_or_fail(value)

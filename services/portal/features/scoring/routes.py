@@ -33,6 +33,7 @@ from services.reporting.projections.scoring.score_queries import (
     score_positions,
 )
 from services.reporting.projections.scoring.total_parts import parts_beside_reasons
+from services.reporting.projections.voting.eligibility_at_vote import eligibility_at_the_vote
 from services.reporting.snapshot import ReadSnapshot
 from thidua.contracts import wire_names
 from thidua.contracts._subject import parse_subject
@@ -96,6 +97,7 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "classes": read_performance_classes(
                     read, cycle, versions[-1] if versions and version is None else version
                 ),
+                "at_the_vote": eligibility_at_the_vote(read, cycle),
                 "eligibility": [
                     verdict
                     for verdict in list_eligibility_results(read, cycle)

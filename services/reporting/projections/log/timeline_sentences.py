@@ -9,7 +9,7 @@ from decimal import Decimal
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from thidua.clock import local_day, parse_instant
+from thidua.clock import LOCAL, local_day, parse_instant
 from thidua.contracts import wire_names
 from thidua.contracts.ballots import BallotOpened, ResultRechecked
 from thidua.contracts.units import CycleClosed, ScoringClosed, UnitRenamedV2
@@ -226,5 +226,7 @@ def _format_if_date(value: str, language: str) -> str | None:
             return value if language == "en" else display_date(day)
         if _TIMESTAMP_PATTERN.fullmatch(value):
             moment = parse_instant(value)
-            return value if language == "en" else display_moment(moment)
+            if language == "en":
+                return f"{moment.astimezone(LOCAL):%Y-%m-%d %H:%M} (Vietnam time)"
+            return display_moment(moment)
     return None
