@@ -43,6 +43,20 @@ UNFIT: Final = """(() => {
   return found;
 })()"""
 """What a phone cannot show: a page wider than the screen, or a main button beside it or under something else."""
+OFF_SCREEN: Final = """(() => {
+  for (const fold of document.querySelectorAll("details")) fold.open = true;
+  const found = [];
+  for (const table of document.querySelectorAll(".table")) {
+    if (table.scrollWidth > table.clientWidth + 1) found.push(`table: ${table.getAttribute("aria-label")}`);
+  }
+  for (const one of document.querySelectorAll("a, button, input, select, textarea, summary")) {
+    if (!one.checkVisibility() || one.closest(".skip, .visually-hidden")) continue;
+    const { left, right } = one.getBoundingClientRect();
+    if (left < -1 || right > innerWidth + 1) found.push(`control: ${one.textContent.trim() || one.name}`);
+  }
+  return found;
+})()"""
+"""With every fold opened, the tables that scroll sideways and the controls that lie beside the screen."""
 PROJECTOR: Final = (1280, 720)
 READ_FROM_AFAR: Final = 30
 """

@@ -1,10 +1,11 @@
-"""The groups of columns in which a table is printed if it is too wide for A4 in landscape."""
+"""How many columns fit on a phone, and the groups in which a table is printed if it is too wide for A4 in landscape."""
 
 from __future__ import annotations
 
 from math import ceil
 from typing import Final
 
+MAX_PHONE_COLUMNS: Final = 3
 _MOST_PER_SHEET: Final = 12
 """The units, or other headings, that fit beside the row headings. A unit can have two columns of points."""
 

@@ -64,7 +64,7 @@ TAB_HELP: Final = {
 """The section of the guide about each tab of a year."""
 
 
-def site_pages(*, members_only: bool, is_anonymous: bool) -> dict[str, tuple[str, str]]:
+def site_pages(*, is_anonymous: bool) -> dict[str, tuple[str, str]]:
     """Return the header's links for a visitor."""
     if is_anonymous:
         return {
@@ -72,4 +72,4 @@ def site_pages(*, members_only: bool, is_anonymous: bool) -> dict[str, tuple[str
             SIGN_IN: ("Đăng nhập", "Sign in"),
             HELP: SITE_PAGES[HELP],
         }
-    return SITE_PAGES | ({SIGN_IN: ("Đăng xuất", "Sign out")} if members_only else {})
+    return SITE_PAGES

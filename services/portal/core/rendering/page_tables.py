@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, Literal
 
-from services.portal.core.rendering.column_groups import column_groups
+from services.portal.core.rendering.column_groups import MAX_PHONE_COLUMNS, column_groups
 from services.portal.core.rendering.downloads import FileTable, file_text, file_value
 from services.portal.core.rendering.fragments import element, join, split_remarks
 
@@ -105,12 +105,21 @@ class PageTable:
         shown = (column for column in self._columns if column and column.on_page)
         return [(column.heading, "n" if column.kind == "number" else "") for column in shown]
 
-    def page_rows(self) -> list[Fragment]:
-        """Return the rows as a page shows them."""
+    @property
+    def needs_cards(self) -> bool:
+        """Whether the table is too wide for a phone, which then shows each row as a card."""
+        return len(self.page_headings()) > MAX_PHONE_COLUMNS
+
+    def page_rows(self, *, as_cards: bool = False) -> list[Fragment]:
+        """Return the rows as a page shows them. For cards, each cell repeats its column's heading."""
         rows = []
         for cells, attributes in self._rows:
             # The space separates cells that a phone shows side by side in one line.
-            shown = [[_page_cell(column, cell), " "] for column, cell in cells if column.on_page]
+            shown = [
+                [_page_cell(column, cell, is_labelled=as_cards), " "]
+                for column, cell in cells
+                if column.on_page
+            ]
             rows.append(element("tr", shown, **attributes))
         return rows
 
@@ -152,8 +161,10 @@ def _file_cell(column: Column, cell: TableCell) -> tuple[Cell, str]:
     return file_value(join(value), is_typed=is_typed), file_text(join(remark))
 
 
-def _page_cell(column: Column, cell: TableCell) -> Fragment:
+def _page_cell(column: Column, cell: TableCell, *, is_labelled: bool) -> Fragment:
     attributes = {**column.attributes, **cell.attributes}
+    if is_labelled and not attributes["scope"] and "colspan" not in attributes:
+        attributes["data-head"] = column.heading.text or None
     return element("th" if attributes["scope"] else "td", cell.content, **attributes)
 
 

@@ -170,9 +170,7 @@ class Renderer:
                 "members_only": self._members_only,
                 "reader": reader,
                 "is_anonymous": is_anonymous,
-                "site_pages": site_pages(
-                    members_only=self._members_only, is_anonymous=is_anonymous
-                ),
+                "site_pages": site_pages(is_anonymous=is_anonymous),
                 "verification_pages": VERIFICATION_PAGES,
                 "cycle_pages": CYCLE_PAGES,
                 "detail_pages": DETAIL_PAGES,

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 from pydantic import ValidationError
 
 from services.portal.core.forms.thresholds import INVALID_SHARE, parse_proportion
-from services.portal.core.rendering.column_groups import column_groups
+from services.portal.core.rendering.column_groups import MAX_PHONE_COLUMNS, column_groups
 from thidua.contracts.base import EvidenceV3
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
 from thidua.text import display_date
@@ -179,6 +179,12 @@ class Table(NamedTuple):
     download: str = ""
     """The name of its download. A new table needs one, because the others are numbered in their order."""
     is_folded: bool = False
+
+    def card_labels(self) -> list[str]:
+        """Return each column's heading if a phone shows the rows as cards, or else nothing. The score grid has its own layout."""
+        rows = ([one.text for one in row for _ in range(one.span)] for row in self.headings)
+        labels = [", ".join(filter(None, texts)) for texts in zip(*rows, strict=False)]
+        return labels if len(labels) > MAX_PHONE_COLUMNS and self.unit_choice is None else []
 
     def print_groups(self) -> list[Table]:
         """

@@ -57,7 +57,7 @@ def test_a_key_or_a_read_token_signs_in_and_returns_to_the_page_asked_for(tmp_pa
 
         official.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
         expect(official.get_by_role("button", name="Đăng xuất")).to_be_visible()
-        expect(official.get_by_role("link", name="Đăng xuất")).to_have_count(0)
+        expect(official.locator(".masthead").get_by_text("Đăng xuất")).to_have_count(0)
 
 
 def test_signing_out_during_a_slow_renewal_leaves_no_session(tmp_path, page):

@@ -9,8 +9,6 @@ const WRONG_MS = 5 * 60_000;
 const shown = document.getElementById("key");
 const opening = document.getElementById("closed");
 const told = document.getElementById("key-told");
-/** The header's way to sign out of a members-only site, which yields to a visible button here. */
-const headerSignOut = document.querySelector(".masthead nav [href$='/dang-nhap']")?.parentElement;
 /** The offset of the server's clock from the local one, which may be wrong. */
 const ahead = Date.parse(shown.dataset.now) - Date.now();
 
@@ -85,8 +83,7 @@ export function tellKey(changed = () => {}) {
     lastKid = key?.kid ?? null;
     if (key !== null) signIn();
     const does = [];
-    if (key !== null) does.push(button(close, signOut));
-    if (headerSignOut) headerSignOut.hidden = key !== null && !shown.closest(".quiet");
+    if (key !== null) does.push(Object.assign(button(close, signOut), { className: "plain" }));
     if (!mine && !ask) does.push(button(unlock, askKey));
     // The focused element is about to be hidden; keep keyboard users at the same place.
     const hadFocus = [shown, opening].some((one) => one.contains(document.activeElement));
