@@ -22,7 +22,7 @@ from services.portal.core.ledger.dry_run import DryRunResult, try_event
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import Code as UnitCode
-from thidua.contracts.units import ReportSubmittedV3, UnitRegisteredV2
+from thidua.contracts.units import ProtestResolvedV2, ReportSubmittedV3, UnitRegisteredV2
 from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words._years import SCHOOL
@@ -59,6 +59,10 @@ _UNCHANGED: Final = (
 _DATE_KEPT: Final = (
     "Đính chính không đổi được ngày nhận. Hãy rút lại nội dung này rồi nhập lại.",
     "A correction keeps the date received. Withdraw the record and enter it again.",
+)
+_POINTS_OF_ANSWER: Final = (
+    "Chấp nhận kiến nghị thì phải ghi số điểm đơn vị được hưởng.",
+    "To uphold the protest, enter the points that the unit gets.",
 )
 CORRECTION: Final = FieldSpec(
     "correction",
@@ -146,6 +150,9 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
     faults = [*read.faults, *_blank_row_errors(task, read)]
     if task.is_correction and event.correction is None:
         faults.append(FieldError(CORRECTION.name, *_MISSING))
+    is_upheld = isinstance(offered, ProtestResolvedV2) and data.get("outcome") == "upheld"
+    if is_upheld and not any(typed.get("points", ())):
+        faults.append(FieldError("points", *_POINTS_OF_ANSWER))
     invalid_fields = {fault.field for fault in faults}
     if task.represented:
         attributes = paper_record_attributes(task.onbehalfof, read.data, first_attachment(data))

@@ -138,7 +138,9 @@ class PointChanges:
         position = row["position"]
         return Finding(ground, points, row["reason"], position, self._author(position))
 
-    def _protests(self, about: Literal["criterion", "adjustment"], code: str) -> tuple[Protest, ...]:
+    def _protests(
+        self, about: Literal["criterion", "adjustment"], code: str
+    ) -> tuple[Protest, ...]:
         rows = sorted(self._scores.protests, key=lambda row: row["rx"])
         return tuple(
             Protest(row, row["answered_at"] and self._author(row["answered_at"]))

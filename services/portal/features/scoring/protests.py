@@ -67,6 +67,8 @@ def protest_tasks(tasks: Iterable[Task]) -> ProtestTasks:
                 found.criteria[code] = task
             case AdjustmentProtested(adjustment=code):
                 found.adjustments[code] = task
+            case _:
+                pass
     return found
 
 

@@ -109,7 +109,7 @@ def score_grid(
     is_single, first = shown is not everyone, int(choice == AGREED)
 
     end = 3 if is_single else 2
-    protests = _protest_addresses(year)
+    protests = _protest_buttons(year)
 
     def row(
         heading: str,
@@ -121,9 +121,11 @@ def score_grid(
         cells = [number_cell(maximum)]
         for index, one in enumerate(shown):
             own, agreed = (replace(cell, is_wide_only=index > 0) for cell in pair(one))
-            if one.column.unit == year.request.code and key in protests:
-                agreed = replace(agreed, button=(t("Kiến nghị", "Protest"), protests[key]))
-            cells += [own, agreed, one.column.notes.get(key) or Cell()][first:end]
+            cells += [
+                own,
+                _with_button(agreed, protests.get((one.column.unit, key))),
+                one.column.notes.get(key) or Cell(),
+            ][first:end]
         return Row(heading, cells, **style)  # type: ignore[arg-type]  # the style is one of the literals
 
     rows = []
@@ -256,8 +258,12 @@ def score_grid(
     )
 
 
-def _protest_addresses(year: YearEditor) -> dict[str, str]:
-    """Return the form of each protest that the signer's unit can make against a lowered score, by the row's key."""
+def _with_button(cell: Cell, button: tuple[str, str] | None) -> Cell:
+    return replace(cell, button=button) if button else cell
+
+
+def _protest_buttons(year: YearEditor) -> dict[tuple[str, str], tuple[str, str]]:
+    """Return a button for each lowered score against which the signer's unit can protest, by unit and row."""
     request = year.request
     if request.code not in year.members:
         return {}
@@ -273,7 +279,11 @@ def _protest_addresses(year: YearEditor) -> dict[str, str]:
     )
     criteria, adjustments = protest_tasks(tasks)
     offered = criteria | adjustments
-    return {key: year.desk_url(offered[key].name) for key in lowered if key in offered}
+    label = year.t("Kiến nghị", "Protest")
+    return {
+        (request.code, key): (label, year.desk_url(offered[key].name))
+        for key in lowered & offered.keys()
+    }
 
 
 def unit_choice(year: YearEditor, columns: list[ScoreColumn]) -> str:
