@@ -11,7 +11,16 @@ const KEYS_PER_CODE = 16;
 const DERIVED_BITS = 384;
 const P256 = { name: "ECDSA", namedCurve: "P-256" };
 
-const digitsOf = (text) => text.normalize("NFKC").replace(/[\s\p{Pd}\p{Cf}.,]/gu, "");
+/** A field may drop line breaks, so the file's date can touch the first group. */
+const SAVED_CODE = /\d{6}(?:[ -]\d{6}){7}(?!\d)/;
+
+/** Return the code in the text of its saved file or printed sheet. Any other text is returned as it is. */
+export function codeIn(text) {
+  if (!/\p{L}/u.test(text)) return text;
+  return SAVED_CODE.exec(text)?.[0] ?? text;
+}
+
+const digitsOf = (text) => codeIn(text).normalize("NFKC").replace(/[\s\p{Pd}\p{Cf}.,]/gu, "");
 
 /** Return whether a text is meant as a code, even a mistyped one, rather than as a passphrase. */
 export const looksLikeCode = (text) => /^\d{36,}$/.test(digitsOf(text));

@@ -63,7 +63,9 @@ def read_standing(request: DeskRequest, cycle: str, tasks: Iterable[Task]) -> Un
     place = next((row for row in ranking.rows if row.unit == unit), None) if ranking else None
     awards = [one for one in read_awards(read, cycle).with_approved if one.unit == unit]
     changes = list(PointChanges(read, cycle, rulebook.scoring, scores, tasks))
-    if not (scores.criteria or changes or awards or place or (ranking and unit in ranking.left_out)):
+    if not (
+        scores.criteria or changes or awards or place or (ranking and unit in ranking.left_out)
+    ):
         return None
     has_scores = is_scored(read, cycle, unit)
     state = _state(ranking, has_scores=has_scores)

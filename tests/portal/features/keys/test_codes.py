@@ -63,7 +63,7 @@ def test_a_code_is_saved_before_its_key_is_registered_and_awaits_confirmation_on
         other.goto(site.url("/ban-lam-viec/khoa"))
         for wrong, message in (
             (f"{code[:14]}000000{code[20:]}", "Nhóm thứ 3"),
-            (code_of(bytes(16)), "không có khóa nào"),
+            (code_of(bytes(16)), "không thuộc sổ này"),
         ):
             enter_code(other, wrong)
             expect(other.locator("#outcome")).to_contain_text(message)

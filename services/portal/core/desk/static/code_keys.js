@@ -33,8 +33,8 @@ export function whyUseless({ signers }) {
   if (signers.some(isAlive)) return "";
   if (signers.length === 0) {
     return t(
-      "Sổ này không có khóa nào của mã vừa nhập. Hãy xem lại địa chỉ ghi cùng mã, hoặc đề nghị gửi giấy mời mới.",
-      "This ledger has no key for that code. Check the address that is noted with the code, or ask for a new invitation.",
+      "Mã vừa nhập không thuộc sổ này. Hãy xem lại địa chỉ ghi cùng mã, hoặc đề nghị gửi giấy mời mới.",
+      "That code does not belong to this ledger. Check the address that is noted with the code, or ask for a new invitation.",
     );
   }
   if (signers.some(({ status }) => status === "rotated")) {
@@ -44,8 +44,8 @@ export function whyUseless({ signers }) {
     );
   }
   return t(
-    "Khóa của mã này đã bị thu hồi, không được xác nhận hoặc hết hiệu lực. Hãy đề nghị gửi giấy mời mới.",
-    "This code's keys were revoked, were declined or have ended. Ask for a new invitation.",
+    "Mã này đã bị thu hồi, không được xác nhận hoặc hết hiệu lực. Hãy đề nghị gửi giấy mời mới.",
+    "This code was revoked, was declined or has ended. Ask for a new invitation.",
   );
 }
 

@@ -9,7 +9,7 @@ import { holderLabel } from "./key_names.js";
 import { isActive, isAlive, keyState, officeOf, openKeyFile, openStoredKey, SHORTEST, watchKey } from "./keys.js";
 import { isSealed } from "./pkcs8.js";
 import { sentences } from "./problems.js";
-import { looksLikeCode } from "./sign_in_code.js";
+import { codeIn, looksLikeCode } from "./sign_in_code.js";
 import { office, origin, refreshSignIn, root, signIn, signOut } from "./signed_in.js";
 
 const CONFIRMATION_POLL_MS = 5000;
@@ -145,6 +145,16 @@ function showFilePassphrase() {
   if (hasFile) at("by-file").open = true;
 }
 
+/** Sign in with the chosen file if it is that of a code, which needs no passphrase. */
+async function useSavedCode({ target }) {
+  const text = (await target.files[0]?.text().catch(() => "")) ?? "";
+  if (!looksLikeCode(text)) return;
+  at("file").reset();
+  showFilePassphrase();
+  at("sign-in-code").value = codeIn(text);
+  at("by-code").querySelector("[type=submit]").click();
+}
+
 /** Show the code below its field. The field stays a password, because browsers write text fields to disk to restore their tabs. */
 function showCodeGroups() {
   const input = at("sign-in-code");
@@ -161,6 +171,12 @@ function showCodeGroups() {
 
 function attendFields() {
   at("file-key").addEventListener("change", showFilePassphrase);
+  at("file-key").addEventListener("change", useSavedCode);
+  // A password manager must get the code alone.
+  at("sign-in-code").addEventListener("input", ({ target }) => {
+    const code = codeIn(target.value);
+    if (code !== target.value) target.value = code;
+  });
   showFilePassphrase();
   at("by-code").addEventListener("input", showCodeGroups);
   showCodeGroups();

@@ -62,8 +62,8 @@ export async function offerUnsavedReceipts() {
   if (!(await hasReceiptsToOffer(occasion))) return;
   const text = element("p", {
     textContent: t(
-      "Máy này còn biên nhận chưa lưu. Hãy lưu tệp vào hồ sơ của cơ quan, để khi kiểm tra có bằng chứng về những nội dung đã gửi, đã biểu quyết.",
-      "This device has unsaved receipts. Keep the file with your office's records: it proves to an auditor what you sent and voted on.",
+      "Máy này còn biên nhận chưa lưu. Biên nhận là bằng chứng đơn vị đã gửi, đã biểu quyết, kể cả khi máy chủ mất dữ liệu. Hãy lưu tệp vào hồ sơ của cơ quan, để đưa cho thanh tra khi được hỏi.",
+      "This device has unsaved receipts. They prove what you sent and voted on, even if the server loses data. Keep the file with your office's records, for an auditor who asks.",
     ),
   });
   text.setAttribute("aria-live", "polite");

@@ -98,7 +98,10 @@ async function showInvitation() {
   if (own !== undefined && isAlive(own.shown ?? own)) return showOwnKey(own, invitation.status === "pending");
   at("to-sign-in").hidden = false;
   const status = invitation.status === "pending" ? "used" : invitation.status;
-  return showEnded(words[status].replace("{time}", momentOf(invitation.used ?? invitation.expires)));
+  showEnded(words[status].replace("{time}", momentOf(invitation.used ?? invitation.expires)));
+  // Months later, the old link is the usual way back to the site, and no error.
+  if (status === "used") at("outcome").className = "next";
+  return undefined;
 }
 
 /** Return the chosen code with the event that registers its next key, or null if the form shows an error. */
