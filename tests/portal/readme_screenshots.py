@@ -48,6 +48,7 @@ PICTURES_BEFORE: Final = {
         "chair-en": Picture("LCH", f"/en{DESK}/LCH", 1200, 1620),
     },
     ("LCH", "scoring-closed", "2020-11"): {
+        "standing": Picture("LSN", f"{DESK}/LSN", 360, 960),
         "scores": Picture("LCH", f"{_YEAR}/diem", 1366, 760),
         "scores-en": Picture("LCH", f"/en{_YEAR}/diem", 1366, 760),
     },
