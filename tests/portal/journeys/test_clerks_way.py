@@ -11,6 +11,7 @@ from tests.portal.features.workspace.grid_page import finish
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, scores
 from tests.portal.site.screens import OFF_SCREEN
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
+from tests.shared.browser.actions import follow
 from thidua.contracts import scoring as s
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
@@ -72,7 +73,7 @@ def test_she_signs_in_with_her_whole_file_and_protests_in_four_taps(authority, n
         page = phone(new_page)
         page.goto(invitation)
         expect(page.locator("#outcome.next")).to_contain_text("hãy đăng nhập bằng mã đã cất giữ")
-        page.goto(desk.url("/ban-lam-viec/DD"))
+        follow(page.get_by_role("link", name="Đăng nhập bằng mã đã có"))
         expect(page.locator("#sign-in-code")).to_be_visible()
         reads(page)
         page.locator("#sign-in-code").fill(saved.read_text(encoding="utf-8").replace("\n", ""))
@@ -83,23 +84,24 @@ def test_she_signs_in_with_her_whole_file_and_protests_in_four_taps(authority, n
         expect(page.locator(".standing .figure")).to_contain_text("90,0 điểm")
         reads(page)
         page.evaluate("sessionStorage.taps = 0")
-        page.locator(".standing").get_by_role("link", name="Kiến nghị").click()
+        follow(page.locator(".standing").get_by_role("link", name="Kiến nghị"))
         page.get_by_label("Lý do").click()
         page.keyboard.type("Minh chứng đã gửi kèm báo cáo")
         reads(page)
         assert page.evaluate(OFF_SCREEN) == []
-        page.get_by_role("button", name="Kiểm tra và xem lại").click()
+        follow(page.get_by_role("button", name="Kiểm tra và xem lại"))
         expect(page.locator("#sign")).to_be_enabled()
         reads(page)
         page.locator("#sign").click()
         expect(page.locator("#receipt")).to_be_visible()
         assert page.evaluate("sessionStorage.taps") == "4"
-        page.locator("#receipt").click()
+        follow(page.locator("#receipt"))
         expect(page.locator("#receipt-title")).to_contain_text("Biên nhận số")
         reads(page)
 
         other = phone(new_page)
         other.goto(desk.url("/ban-lam-viec/DD"))
+        expect(other.locator("#sign-in-code")).to_be_visible()
         other.locator("#by-file summary").click()
         other.locator("#file-key").set_input_files(saved)
         expect(other.locator(".standing")).to_contain_text("Đang chờ trả lời")

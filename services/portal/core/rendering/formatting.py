@@ -550,10 +550,10 @@ class Formatter:
             cap = self.points(str(table.bonus_cap))
         return name_part(part.reason, cap, self)
 
-    def tie_note(self, tie: str, others: str = "") -> str:
-        """Return how equal totals were ranked. *others* names the units with the same total."""
-        level = self.t(f"Bằng điểm với {others}", f"A tie with {others}")
-        if not others:
+    def tie_note(self, tie: str, other: str = "") -> str:
+        """Return how equal totals were ranked. *other* names the unit with the same total."""
+        level = self.t(f"Bằng điểm với {other}", f"A tie with {other}")
+        if not other:
             level = self.t("Bằng điểm", "A tie")
         equal = f"{level}, {self.t('đồng hạng', 'of equal rank')}"
         sequel = {

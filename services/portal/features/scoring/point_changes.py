@@ -107,7 +107,7 @@ class PointChanges:
                 )
             yield PointChange(
                 kind="criterion",
-                name=f"{code} {self._table.lines[code].name_vi}",
+                name=f"{code}. {self._table.lines[code].name_vi}",
                 claimed=score.self_points,
                 points=score.points,
                 finding=finding,

@@ -73,7 +73,7 @@ async def test_a_lowered_score_has_its_author_its_reason_and_one_button(offices)
 
     text = await standing(member)
     assert "Tạm tính 90,0 điểm Đơn vị tự chấm 97,0 điểm." in text
-    assert "1 Tiêu chí 1: tự chấm 58,0, được 51,0 Đơn vị AA ghi 51,0 điểm" in text
+    assert "1. Tiêu chí 1: tự chấm 58,0, được 51,0 Đơn vị AA ghi 51,0 điểm" in text
     assert "Lý do: Thiếu minh chứng" in text
     assert "Tiêu chí 2" not in text
     assert "Provisional 90.0 points You claimed 97.0 points." in await standing(member, "/en")
@@ -177,6 +177,8 @@ async def test_a_rank_names_the_tie_and_is_provisional_again_when_scoring_reopen
     text = await standing(member)
     assert "Đã chốt điểm, chưa thông qua 80,0 điểm Hạng 3 trong 4 đơn vị." in text
     assert "Bằng điểm với Đơn vị AA, đồng hạng" in text
+    assert "Bằng điểm với Đơn vị DD, đồng hạng" in await standing(authority.unit("AA"))
+    assert "Bằng điểm" not in await standing(authority.unit("BB"))
     assert "Bằng điểm với Đơn vị AA" in (await member.client.get(f"/nam/{CYCLE}/don-vi/DD")).text
     assert await protest_buttons(member) == []
 

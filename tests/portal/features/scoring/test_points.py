@@ -7,30 +7,33 @@ import re
 import pytest
 
 from tests.portal.features.scoring.desk_pages import desk_of, shown
+from tests.portal.features.workspace.office import text_of
 from tests.portal.support.moments import chair_answers, chair_opens
 
 
-def rows(page: str) -> list[str]:
-    """What stands in each row of the tables."""
-    return [" ".join(re.sub("<[^>]+>", " ", row).split()) for row in re.findall("<tr>.*?</tr>", page, re.DOTALL)]  # fmt: skip
+def parts(page):
+    """Return the markup of the unit's standing, and what follows it."""
+    standing, _, rest = page.partition('class="card standing"')[2].partition("</section>")
+    return standing, rest
 
 
 async def test_changed_points_stand_before_those_that_were_kept(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
-    page = await desk_of("LSN", tmp_path_factory, chair_answers)
-    changed, kept = page.split("Giữ nguyên điểm tự chấm")
-    [row] = [one for one in rows(changed) if "Kiến nghị" in one]
-    assert "Thể dục thể thao 12,0 11,5 Minh chứng chưa đủ" in row
-    assert len([one for one in rows(kept) if "Kiến nghị" in one]) > 1
-    assert page.count("/score-protested.") == len([one for one in rows(page) if "Kiến nghị" in one])
+    changed, kept = parts(await desk_of("LSN", tmp_path_factory, chair_answers))
+    assert re.search(
+        "Thể dục thể thao : tự chấm 12,0, được 11,5 .* Minh chứng chưa đủ", text_of(changed)
+    )
+    [lowered] = re.findall(r'/score-protested\.[^"]+', changed)
+    assert kept.count("/score-protested.") > 1
+    assert lowered not in kept
 
 
 @pytest.mark.everyday("scoring")
 async def test_a_protest_claims_what_the_unit_gave_itself(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
-    changed = (await desk_of("LSN", tmp_path_factory, chair_answers)).partition("Giữ nguyên")[0]
+    changed = parts(await desk_of("LSN", tmp_path_factory, chair_answers))[0]
     [path] = re.findall(r'href="([^"]+/score-protested\.[^"]+)"', changed)
     form = await shown(path, tmp_path_factory, chair_answers)
     assert re.search(r'name="claimed"[^>]* value="12,0"', form)
@@ -44,8 +47,9 @@ async def test_a_protest_stays_on_the_desk_until_it_is_answered(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
     page = await desk_of("CBG", tmp_path_factory, chair_answers)
-    [waits] = re.findall("Đang chờ trả lời: (.*?)</p>", " ".join(page.split()))
-    assert re.match("kiến nghị tiêu chí I.4, đề nghị 11,0 điểm, <a [^>]+>12/11/2020</a>", waits)
+    assert "kiến nghị ngày 12/11/2020, đề nghị 11,0 điểm. Đang chờ trả lời" in text_of(
+        parts(page)[0]
+    )
 
 
 async def test_there_is_nothing_to_protest_against_once_scoring_is_closed(
@@ -53,4 +57,4 @@ async def test_there_is_nothing_to_protest_against_once_scoring_is_closed(
 ) -> None:
     page = await desk_of("LSN", tmp_path_factory, chair_opens)
     assert "/score-protested." not in page
-    assert "Điểm đã chấm chéo" not in page
+    assert "Kiến nghị" not in text_of(parts(page)[0])

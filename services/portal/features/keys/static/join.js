@@ -97,6 +97,7 @@ async function showInvitation() {
   const own = [...held, ...kept].find(({ spki }) => spki !== undefined && spki === invitation.request?.spki);
   if (own !== undefined && isAlive(own.shown ?? own)) return showOwnKey(own, invitation.status === "pending");
   at("to-sign-in").hidden = false;
+  at("to-sign-in").querySelector("a").href = invitation.next;
   const status = invitation.status === "pending" ? "used" : invitation.status;
   showEnded(words[status].replace("{time}", momentOf(invitation.used ?? invitation.expires)));
   // Months later, the old link is the usual way back to the site, and no error.
