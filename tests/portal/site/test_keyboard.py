@@ -73,9 +73,9 @@ def test_the_pledge_is_signed_by_keyboard_alone(page: Page, tmp_path: Path) -> N
         page.keyboard.press("Enter")
         page.keyboard.insert_text("Giám đốc")
         leaves_by(page, "Kiểm tra và xem lại")
-        goes_to(page, "Chưa có mã")
+        goes_to(page, "Đăng nhập bằng tệp đã lưu")
         page.keyboard.press("Enter")
-        goes_to(page, "Tệp khóa")
+        goes_to(page, "Tệp ma-dang-nhap.txt")
         # The dialog that Enter opens here is the browser's own.
         page.locator("#file-key").set_input_files(desk.keys / "LCA.pem")
         opens_key(page)

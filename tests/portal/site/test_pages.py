@@ -358,8 +358,8 @@ async def test_a_units_page_says_which_files_the_store_holds_and_who_else_uses_t
     async with visit(site_on(engine)) as client:
         page = await page_at(client, f"{YEAR}/don-vi/LCA")
         english = await page_at(client, f"/en{YEAR}/don-vi/LCA")
-    assert "✓ kho đã lưu" in page.text
-    assert page.text.count("chưa có trong kho") == 1
+    assert "✓ đã nhận tệp" in page.text
+    assert page.text.count("chưa nhận được tệp") == 1
     assert "Báo cáo <1>.pdf" in page.text
     assert f"{YEAR}/don-vi/HGI" in page.links
     assert "not in the store yet" in english.text

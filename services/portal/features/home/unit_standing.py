@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Literal
 from services.portal.features.scoring.point_changes import PointChange, PointChanges
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import is_scored, read_unit_scores
 from services.reporting.projections.scoring.self_scores import SelfScore, read_self_scores
@@ -55,14 +56,16 @@ def read_standing(request: DeskRequest, cycle: str, tasks: Iterable[Task]) -> Un
     """Return the standing of the user's unit, or ``None`` if the year has nothing to say about it yet."""
     read = request.read
     unit = request.code
-    rulebook = request.ledger.frame(cycle).rulebook
+    # From the read models, so that an earlier year is not loaded into the judges' memory.
+    rulebook = find_rulebook(read, cycle)
     if rulebook is None:
         return None
+    table = rulebook.rules.scoring
     scores = read_unit_scores(read, cycle, unit)
     ranking = find_ranking(read, cycle)
     place = next((row for row in ranking.rows if row.unit == unit), None) if ranking else None
     awards = [one for one in read_awards(read, cycle).with_approved if one.unit == unit]
-    changes = list(PointChanges(read, cycle, rulebook.scoring, scores, tasks))
+    changes = list(PointChanges(read, cycle, table, scores, tasks))
     if not (
         scores.criteria or changes or awards or place or (ranking and unit in ranking.left_out)
     ):
@@ -78,11 +81,11 @@ def read_standing(request: DeskRequest, cycle: str, tasks: Iterable[Task]) -> Un
     return UnitStanding(
         cycle=cycle,
         state=state,
-        table=rulebook.scoring,
+        table=table,
         claim=claim if claim and claim.total is not None else None,
         total=format_points(Decimal(line.total)) if line else None,
         changes=changes,
-        parts=_unlisted_parts(line, scores, rulebook.scoring) if line else [],
+        parts=_unlisted_parts(line, scores, table) if line else [],
         ranking=ranking,
         place=place,
         unit_class=classed.unit_class if classed else None,

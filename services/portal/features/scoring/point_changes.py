@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from decimal import Decimal
+from functools import cache, partial
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from services.portal.features.scoring.protests import protest_tasks
@@ -73,6 +74,8 @@ class PointChanges:
         self._table = table
         self._scores = scores
         self._tasks = protest_tasks(tasks)
+        # One entry usually gives the points of all criteria.
+        self._author = cache(partial(_author, read))
 
     def __iter__(self) -> Iterator[PointChange]:
         yield from self._criteria()
@@ -148,13 +151,14 @@ class PointChanges:
             if row[about] == code
         )
 
-    def _author(self, position: int) -> str:
-        """Return the code of the office whose act an entry is, even if another office recorded it."""
-        record = paper_records_at_positions(self._read, [position]).get(position)
-        if record and record.unit:
-            return record.unit
-        entry = timeline_entries_at_positions(self._read, [position])[position]
-        return entry.source.rpartition("/")[2]
+
+def _author(read: ReadSnapshot, position: int) -> str:
+    """Return the code of the office whose act an entry is, even if another office recorded it."""
+    record = paper_records_at_positions(read, [position]).get(position)
+    if record and record.unit:
+        return record.unit
+    entry = timeline_entries_at_positions(read, [position])[position]
+    return entry.source.rpartition("/")[2]
 
 
 def _differs_from_claim(score: ScoredCriterion) -> bool:
