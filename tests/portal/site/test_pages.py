@@ -362,7 +362,7 @@ async def test_a_units_page_says_which_files_the_store_holds_and_who_else_uses_t
     assert page.text.count("chưa nhận được tệp") == 1
     assert "Báo cáo <1>.pdf" in page.text
     assert f"{YEAR}/don-vi/HGI" in page.links
-    assert "not in the store yet" in english.text
+    assert "file not received yet" in english.text
     assert "the same file is used by" in english.text
 
 

@@ -32,8 +32,11 @@ function showVoteOffer(offer) {
   const box = document.getElementById("vote-offer");
   if (box === null) return;
   box.hidden = offer === null;
-  if (offer === null) return;
   const bar = box.querySelector(".step-bar");
+  if (offer === null) {
+    bar.replaceChildren();
+    return;
+  }
   // The same link stays, so that a new stage does not take it from under her finger.
   const link = bar.firstElementChild ?? bar.appendChild(document.createElement("a"));
   Object.assign(link, { className: "main", href: `${box.dataset.desk}/${offer.task}` });
