@@ -8,9 +8,9 @@ from typing import Annotated, Final
 from pydantic import Field, SecretStr, field_validator
 
 from services.door.evidence.bucket import BucketStore
-from services.door.evidence.file_types import EXTENSIONS
 from services.door.evidence.migration import MigratingStore
 from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
+from thidua._file_types import DEFAULT_TYPES, EXTENSIONS
 from thidua._language import message_of
 from thidua.errors import MalformedError, SettingsError
 from thidua.service._bucket import BucketAddress
@@ -70,7 +70,7 @@ class EvidenceSettings(EvidenceStoreSettings):
     """Maximum size of one file in bytes."""
     evidence_quota: Annotated[int, Field(ge=1)] = 5 * 1024**3
     """Maximum total size in bytes of one unit's files, across all years."""
-    evidence_types: str = "pdf,png,jpg,heic,webp,tiff,docx,xlsx,pptx,odt,ods,doc"
+    evidence_types: str = ",".join(DEFAULT_TYPES)
     """Accepted file types; doc covers .doc, .xls and .ppt, and mp4 is also supported."""
     evidence_scan: str = ""
     """Command that scans a file for malware, or ``tcp://host:3310`` for clamd; if empty, files are not scanned."""

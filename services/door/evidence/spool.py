@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, Final, Literal
 
 from services.door.admission import NotAdmittedError
-from services.door.evidence.file_types import detect_file_type, extension_matches
+from services.door.evidence.file_types import detect_file_type
 from services.door.evidence.store import (
     sync_folder,
     translate_disk_full,
@@ -26,6 +26,7 @@ from services.door.evidence.store import (
     write_and_fsync,
 )
 from services.parser_runner import ParserLimitError
+from thidua._file_types import extension_matches
 from thidua.client.evidence import sha256_of
 from thidua.refusals import Code
 

@@ -19,7 +19,7 @@ from pathlib import Path
 from tempfile import NamedTemporaryFile
 from typing import TYPE_CHECKING, Final, Protocol
 
-from services.door.evidence.file_types import EXTENSIONS
+from thidua._file_types import EXTENSIONS
 from thidua.client.evidence import pieces, sha256_of
 from thidua.errors import RetryError, StopError
 

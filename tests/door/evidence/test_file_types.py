@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.door.evidence.file_types import EXTENSIONS, detect_file_type, extension_matches
+from services.door.evidence.file_types import detect_file_type
 from tests.door.evidence.files import (
     EXE,
     HEIC,
@@ -21,6 +21,7 @@ from tests.door.evidence.files import (
     WEBP,
     archive,
 )
+from thidua._file_types import EXTENSIONS, extension_matches
 from thidua.client.evidence import name_fault
 
 DOCX = archive(word__document_xml=b"<w/>")
