@@ -7,6 +7,7 @@ import os
 import sys
 
 import pytest
+import typer
 from typer.testing import CliRunner
 
 import thidua
@@ -184,6 +185,17 @@ def test_no_cursor_is_saved_while_standard_output_is_closed(tmp_path, monkeypatc
     with pytest.raises(OSError, match="stdout"):
         _follow.follow_events(url="http://thidua.invalid", once=True, cursor_file=tmp_path / "c")
     assert not (tmp_path / "c").exists()
+
+
+@pytest.mark.usefixtures("feed")
+def test_a_reader_that_leaves_does_not_pass_for_a_lost_history(monkeypatch):
+    reading, writing = os.pipe()
+    os.close(reading)
+    with os.fdopen(writing, "w") as pipe:
+        monkeypatch.setattr(sys, "stdout", pipe)
+        with pytest.raises(typer.Exit) as raised:
+            _follow.follow_events(url="http://thidua.invalid", once=True)
+    assert raised.value.exit_code == 141
 
 
 @pytest.mark.skipif(

@@ -21,7 +21,8 @@ ATTRIBUTES: Final = ("correction", "onbehalfof", "document", "stated")
 _DECODER: Final = json.JSONDecoder(
     object_pairs_hook=_reject_duplicate_keys, parse_int=_parse_integer
 )
-_NOT_BLANK: Final = re.compile(r"\S")
+_NOT_BLANK: Final = re.compile(r"[^\s\ufeff]")
+"""A file that was joined from several has a byte order mark before each."""
 _TOO_DEEP: Final = both("các dấu ngoặc lồng nhau quá sâu", "its brackets are nested too deeply")
 
 

@@ -10,7 +10,7 @@ import typer
 
 from thidua._language import both
 from thidua.cli._help import command_help
-from thidua.cli._pipe import await_reader, write_lines
+from thidua.cli._pipe import abandon_output, await_reader, write_lines
 from thidua.cli.answers import Exit, fail, identity, note
 from thidua.client._cursor_file import CursorFile
 from thidua.client.feed import Feed, FeedFilter, _NoFeedVerdictError
@@ -22,7 +22,7 @@ from thidua.errors import ThiduaError
     In các sự kiện đã ghi nhận và chờ sự kiện mới.
 
     Mỗi dòng là một CloudEvent dạng JSON. Mã thoát 1: phần sổ của con trỏ đã mất khi khôi phục; 3: yêu cầu bị
-    từ chối; 7: máy chủ không trả lời (chỉ với --once), hoặc proxy chặn yêu cầu.
+    từ chối; 7: máy chủ không trả lời (chỉ với --once), hoặc proxy chặn yêu cầu; 141: bên đọc đầu ra đã dừng.
     """,
     examples=["thidua event follow --url https://thidua.example.vn --unit LCA --once"],
 )
@@ -108,7 +108,8 @@ def follow_events(
     Print accepted events in order, and wait for new ones.
 
     Each line is a CloudEvent in JSON. Exit 1: the cursor's history was lost in a restore; 3: the request was
-    refused; 7: the server is unavailable (only with --once), or a gateway blocks the request.
+    refused; 7: the server is unavailable (only with --once), or a gateway blocks the request; 141: the reader
+    of the output has left.
     """
     wanted = FeedFilter(types or (), clusters or (), units or ())
     try:
@@ -127,6 +128,8 @@ def follow_events(
                     await_reader()
                     saved.write(page.cursor)
                 after = page.cursor
+    except BrokenPipeError:
+        raise typer.Exit(abandon_output()) from None
     except _NoFeedVerdictError as error:
         fail(error)
         raise typer.Exit(Exit.UNAVAILABLE) from None

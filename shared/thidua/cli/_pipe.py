@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+_EXIT_BROKEN_PIPE: Final = 141
 _POLL_MS: Final = 10
 _POLLS: Final = 100
 """How often a pipe's reader is checked. The wait must end, because a program may read only after our exit."""
@@ -39,6 +40,14 @@ def await_reader() -> None:
         has_left = _has_reader_left(sys.stdout.fileno())
     if has_left:
         raise BrokenPipeError(errno.EPIPE, os.strerror(errno.EPIPE))
+
+
+def abandon_output() -> int:
+    """Give up standard output, whose reader has left, and return the exit code that a shell reports for that."""
+    # Python would otherwise fail once more when it flushes the rest at its exit.
+    with suppress(OSError):
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+    return _EXIT_BROKEN_PIPE
 
 
 def _has_reader_left(pipe: int) -> bool:

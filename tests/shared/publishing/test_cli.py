@@ -12,6 +12,7 @@ from tests.shared.browser.door import sealed
 from tests.shared.publishing.desk import AWAY
 from tests.shared.publishing.pretend import KEY, ORIGIN
 from tests.support.languages import assert_only
+from thidua.cli._event_file import parse_events
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import ReceiptClaims, parse_receipt, sign_receipt
 from thidua.signing import Algorithm, SigningKey, check_possession, parse_jws
@@ -542,3 +543,9 @@ def test_send_gives_its_answer_first_only_in_one_language(desk, monkeypatch):
     assert desk.run("event", "send", desk.event()).out.startswith("1\te-1\t")
     monkeypatch.setenv("THIDUA_LANGUAGE", "en")
     assert desk.run("event", "send", desk.event()).out.startswith("recorded\tposition 1\t1\te-1\t")
+
+
+def test_joined_files_may_each_have_a_byte_order_mark() -> None:
+    lines = [f'\ufeff{{"id": "{name}"}}\r\n' for name in ("one", "two")]
+    events = parse_events("".join(lines).encode(), "joined.jsonl", 10)
+    assert [event.fields["id"] for event in events] == ["one", "two"]
