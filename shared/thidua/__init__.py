@@ -20,6 +20,7 @@ __all__ = [
     "Code",
     "Dropped",
     "FormFaultsError",
+    "HistoryLostError",
     "IdUsedError",
     "ReadError",
     "Reading",
@@ -36,17 +37,19 @@ __all__ = [
     "audit_log",
     "connect",
     "events",
+    "reads",
     "testing",
 ]
 
 if TYPE_CHECKING:
-    from thidua import events, testing
+    from thidua import events, reads, testing
     from thidua.cli._audit_log import AuditReport, audit_log
     from thidua.client._async_client import AsyncClient
     from thidua.client._client import Client, connect
     from thidua.client._reading import ReadError, Reading
     from thidua.client._results import Dropped, Recorded, Refused, Rejected, Result, Waiting
     from thidua.client._trial import Trial
+    from thidua.client.feed import HistoryLostError
     from thidua.client.outbox import IdUsedError
     from thidua.client.validation import FormFaultsError
     from thidua.errors import RejectError, RetryError, StopError, ThiduaError
@@ -61,6 +64,7 @@ else:
         "client._reading": ("ReadError", "Reading"),
         "client._results": ("Dropped", "Recorded", "Refused", "Rejected", "Result", "Waiting"),
         "client._trial": ("Trial",),
+        "client.feed": ("HistoryLostError",),
         "client.outbox": ("IdUsedError",),
         "client.validation": ("FormFaultsError",),
         "errors": ("RejectError", "RetryError", "StopError", "ThiduaError"),

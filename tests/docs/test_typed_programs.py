@@ -20,6 +20,7 @@ MISTAKES = {
     "state": ("thidua.Recorded", "thidua.Accepted"),
     "state_text": ("isinstance(result, thidua.Recorded)", 'result.state == "accepted"'),
     "result_field": ("result.position", "result.place"),
+    "followed_field": ("event.data.unit", "event.data.office"),
     "not_awaited": ("cited = await client", "cited = client"),
     "waiting_as_recorded": ("return result.reason", "return str(result.position)"),
 }

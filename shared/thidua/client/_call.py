@@ -12,7 +12,7 @@ import time
 from concurrent.futures import Future, InvalidStateError, wait
 from contextlib import suppress
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from thidua._threads import start_in_thread, wait_for_thread
 
@@ -22,12 +22,14 @@ if TYPE_CHECKING:
 ResultT = TypeVar("ResultT")
 
 _CANCELLED: Final[ContextVar[Future[None] | None]] = ContextVar("cancelled", default=None)
+_ON_QUEUED: Final[ContextVar[Callable[[], None] | None]] = ContextVar("on_queued", default=None)
 
 
 class Call:
-    """One or more blocking steps that are cancelled together."""
+    """One or more blocking steps that are cancelled together. *start* gives each its thread."""
 
-    def __init__(self) -> None:
+    def __init__(self, start: Callable[[Callable[[], Any]], Future[Any]] = start_in_thread) -> None:
+        self._start = start
         self._cancelled: Future[None] = Future()
 
     async def run(self, step: Callable[[], ResultT]) -> ResultT:
@@ -37,15 +39,28 @@ class Call:
             _CANCELLED.set(self._cancelled)
             return step()
 
+        # Without a loop, nobody could wait for the step.
+        asyncio.get_running_loop()
         try:
-            return await wait_for_thread(start_in_thread(run_step))
-        except asyncio.CancelledError:
+            result: ResultT = await wait_for_thread(self._start(run_step))
+        except (asyncio.CancelledError, GeneratorExit):
             self.cancel()
             raise
+        return result
 
     def cancel(self) -> None:
         with suppress(InvalidStateError):
             self._cancelled.set_result(None)
+
+
+def when_queued(action: Callable[[], None]) -> None:
+    """Have *action* called once the current call has stored its event in the outbox."""
+    _ON_QUEUED.set(action)
+
+
+def note_queued() -> None:
+    if (action := _ON_QUEUED.get()) is not None:
+        action()
 
 
 def stop_if_cancelled() -> None:

@@ -9,16 +9,18 @@ from contextlib import closing, contextmanager
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, Self, TypedDict, Unpack
+from typing import TYPE_CHECKING, Any, Final, Literal, Self, TypedDict, TypeVar, Unpack, overload
 
 import httpx
 
 from thidua._language import both
 from thidua._network import CertificateError
-from thidua.client._call import on_cancellation, pause
+from thidua.client import _typed_reads as routes
+from thidua.client._call import note_queued, on_cancellation, pause
+from thidua.client._cursor_trail import CursorTrail
 from thidua.client._holds import Hold
 from thidua.client._outgoing import EventId, Outgoing
-from thidua.client._reading import Reading, fetch_document
+from thidua.client._reading import Reading, SiteBehindError, fetch_document, items_of
 from thidua.client._results import (
     Recorded,
     Refused,
@@ -28,6 +30,7 @@ from thidua.client._results import (
     time_waited,
 )
 from thidua.client._trial import Trial, try_event
+from thidua.client._typed_reads import AsOf, DataT, Route, query_of
 from thidua.client._uploading import File, upload
 from thidua.client.door_client import DoorClient
 from thidua.client.feed import Feed, FeedEvent, FeedFilter, FeedUnavailableError
@@ -41,11 +44,14 @@ from thidua.journal import LockedError
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
+    from collections.abc import Collection, Iterator, Mapping
     from datetime import date
 
+    from thidua import reads
     from thidua.client.outbox import Item
     from thidua.contracts.base import EvidenceV3
+
+EventT = TypeVar("EventT", bound=EventData)
 
 _POLL_SECONDS: Final = 0.05
 _RESPONSE_SECONDS: Final = 2.0
@@ -134,6 +140,7 @@ class Client:
         # Loading the trusted certificates costs more than a request does.
         self._proof = replace(proof, tls=httpx.create_ssl_context(proof.verify))
         self._feeds: set[Feed] = set()
+        self._trail = CursorTrail()
         self._written_position = 0
         self._read_position = 0
 
@@ -174,6 +181,7 @@ class Client:
         deadline = time.monotonic() + self._timeout
         with self._open_sender(self._timeout) as sender:
             item = sender.queue(_type_name(event), subject, event, again=again, **attributes)
+            note_queued()
             earlier = None
             if item.signed is not None:
                 earlier = sender.outbox._stored_answer(item.n)
@@ -220,16 +228,48 @@ class Client:
 
         Raise ``ReadError`` if the site refuses, and ``RetryError`` in an outage.
         """
-        deadline = time.monotonic() + self._timeout
-        written = self._written_position
         with closing(self._open_door(self._timeout)) as door:
-            while self._read_position < written and time.monotonic() < deadline:
-                # The wanted route may answer 404, which has no position, until the site has caught up.
-                self._read_position = fetch_document(door, "/v1/clusters", {})["position"]
-                if self._read_position < written:
-                    pause(4 * _POLL_SECONDS)
+            is_current = self._await_own_events(door)
             document = fetch_document(door, path, query)
-        return Reading(document.get("data", document), self._read_position >= written, document)
+        return Reading(document.get("data", document), is_current, document)
+
+    def read_all(self, path: str, /, **query: str | int) -> Iterator[Any]:
+        """Yield the items of a list such as ``/v1/timeline``, fetching each further page when it is needed."""
+        reading: Reading | None = self.read(path, **query)
+        while reading is not None:
+            yield from items_of(path, reading)
+            following = reading.document.get("next")
+            reading = self.read(following) if following else None
+
+    def read_reports(
+        self, subject: str, *, unit: str | None = None, as_of: AsOf = None
+    ) -> tuple[reads.Report, ...]:
+        """Return the current reports of a *unit*, by default this client's, in the year *subject*."""
+        return self._read_typed(
+            routes.REPORTS, query_of(as_of), subject=subject, unit=unit or self.unit
+        )
+
+    def read_ranking(self, subject: str, *, as_of: AsOf = None) -> reads.Ranking | None:
+        """Return the newest ranking of the year *subject*, or ``None`` until scoring has been closed."""
+        return self._read_typed(routes.RANKING, query_of(as_of), subject=subject)
+
+    def read_ballots(self, subject: str, *, as_of: AsOf = None) -> tuple[reads.Ballot, ...]:
+        """Return the ballots of the year *subject*."""
+        return self._read_typed(routes.BALLOTS, query_of(as_of), subject=subject)
+
+    def read_officers(self, subject: str, *, as_of: AsOf = None) -> reads.Officers:
+        """Return the chair and the deputies of the year *subject*."""
+        return self._read_typed(routes.OFFICERS, query_of(as_of), subject=subject)
+
+    def read_pledge(self, subject: str, *, as_of: AsOf = None) -> reads.Pledge | None:
+        """Return the pledge of the year *subject*, or ``None`` until it has been drafted."""
+        return self._read_typed(routes.PLEDGE, query_of(as_of), subject=subject)
+
+    def read_tasks(
+        self, *, unit: str | None = None, lang: Literal["vi", "en"] = "vi"
+    ) -> tuple[reads.Task, ...]:
+        """Return what a *unit*, by default this client's, must or may do now, the most urgent first."""
+        return self._read_typed(routes.TASKS, {"lang": lang}, unit=unit or self.unit)
 
     @_noting_remedy()
     def upload(
@@ -267,6 +307,28 @@ class Client:
             wait=self._timeout,
         )
 
+    @overload
+    def follow(
+        self,
+        kind: type[EventT],
+        /,
+        *,
+        after: str = ...,
+        clusters: Collection[str] = ...,
+        units: Collection[str] = ...,
+        wait: bool = ...,
+    ) -> Iterator[FeedEvent[EventT]]: ...
+
+    @overload
+    def follow(
+        self,
+        *types: type[EventData],
+        after: str = ...,
+        clusters: Collection[str] = ...,
+        units: Collection[str] = ...,
+        wait: bool = ...,
+    ) -> Iterator[FeedEvent[Any]]: ...
+
     def follow(
         self,
         *types: type[EventData],
@@ -286,6 +348,7 @@ class Client:
             _noting_remedy(),
             Feed(self._url, proof=self._proof, transport=self._transport) as feed,
         ):
+            feed._trail = self._trail
             self._feeds.add(feed)
             on_cancellation(feed.close)
             try:
@@ -294,6 +357,31 @@ class Client:
                 )
             finally:
                 self._feeds.discard(feed)
+
+    def _await_own_events(self, door: DoorClient) -> bool:
+        """Wait until the site shows the events that this client has published, and return whether it does."""
+        deadline = time.monotonic() + self._timeout
+        written = self._written_position
+        while self._read_position < written and time.monotonic() < deadline:
+            # The wanted route may answer 404, which has no position, until the site has caught up.
+            self._read_position = fetch_document(door, "/v1/clusters", {})["position"]
+            if self._read_position >= written:
+                break
+            if (end := door.status()["position"]) < written:
+                # A restore has shortened the log, so the site would never get there.
+                written = self._written_position = end
+            pause(4 * _POLL_SECONDS)
+        return self._read_position >= written
+
+    @_noting_remedy()
+    def _read_typed(
+        self, route: Route[DataT], query: Mapping[str, str | int], **parts: str
+    ) -> DataT:
+        path = route.path(**parts)
+        reading = self.read(path, **query)
+        if not reading.is_current:
+            raise SiteBehindError(path)
+        return route.parse(path, reading.document)
 
     def _open_door(self, seconds: float) -> DoorClient:
         door = DoorClient(self._url, proof=self._proof, transport=self._transport)

@@ -13,7 +13,7 @@ from thidua.client._answers import has_fields
 from thidua.client._holds import is_signer_fault
 from thidua.client.door_client import _refusal_error
 from thidua.client.identity import SettingValueError
-from thidua.errors import RejectError
+from thidua.errors import RejectError, RetryError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -50,6 +50,30 @@ class ReadError(RejectError):
         self.remedy = both(f"{problem.get('fix_vi')}", f"{problem.get('fix_en')}")
         detail = both(f"{problem.get('detail_vi')}", f"{problem.get('detail_en')}")
         super().__init__(f"{path}: {self.code}: " + detail)
+
+
+class SiteBehindError(RetryError):
+    """The site does not show this client's own events yet."""
+
+    remedy = both(
+        "Hãy gọi lại sau ít phút; nếu vẫn lỗi, báo người vận hành.",
+        "Call again in a moment; if this lasts, tell the operator.",
+    )
+
+    def __init__(self, path: str) -> None:
+        fault = both(
+            "trang chưa hiện các sự kiện vừa gửi", "the site does not show your latest events yet"
+        )
+        super().__init__(f"{path}: " + fault)
+
+
+def items_of(path: str, reading: Reading) -> list[Any]:
+    """Return the items of a page; raise ``RejectError`` if the route gives no list."""
+    if not isinstance(reading.data, list):
+        raise SettingValueError(
+            "path", both("đường dẫn trả về danh sách", "a route that answers with a list"), path
+        )
+    return reading.data
 
 
 def fetch_document(door: DoorClient, path: str, query: Mapping[str, str | int]) -> dict[str, Any]:

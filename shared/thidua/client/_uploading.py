@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import io
 import os
 import unicodedata
 from functools import partial
@@ -16,7 +17,7 @@ from thidua._language import both
 from thidua._os_errors import os_reason
 from thidua.client._call import stop_if_cancelled
 from thidua.client.evidence import EvidenceFileError, _upload_statement, sha256_of
-from thidua.client.uploads import NotTakenError, _read_range
+from thidua.client.uploads import NotTakenError, _read_pieces, _read_range
 from thidua.client.validation import FormFaultsError, faults_in
 from thidua.contracts.base import EvidenceV3
 from thidua.errors import RetryError
@@ -48,7 +49,7 @@ class File:
             self.label = Path(name)
             self.size = len(content)
             self.sha256 = hashlib.sha256(content).hexdigest()
-            self.read = lambda offset, size: [content[offset : offset + size]]
+            self.read = partial(_read_pieces, io.BytesIO(content), label=self.label)
         else:
             self.label = Path(source)
             try:

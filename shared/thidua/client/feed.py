@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final, Protocol, Self
@@ -18,11 +19,13 @@ from thidua.client._answers import (
     naming_certificate,
     read_answer,
 )
+from thidua.client._cursor_trail import CursorTrail, position_of
 from thidua.client._feed_event import FeedEvent, of_type
 from thidua.client._long_polls import LongPolls
 from thidua.client._retry_after import parse_retry_after
 from thidua.client.client_proof import ClientProof
-from thidua.errors import RejectError, RetryError, StopError
+from thidua.contracts.units import LogRestored
+from thidua.errors import RejectError, RetryError, StopError, ThiduaError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator
@@ -52,18 +55,23 @@ _UNREADABLE: Final = both(
 
 
 class HistoryLostError(StopError):
-    """An error raised when a feed cursor refers to entries that the log no longer has, usually after a restore from a backup."""
+    """
+    An error raised when a feed cursor refers to entries that the log no longer has, usually after a restore from a backup.
+
+    ``position`` is the last position that survived, or ``None`` until the log records such a restore.
+    """
 
     remedy = both(
         "Sổ đã được khôi phục: bỏ các sự kiện đã nhận sau vị trí ghi trong log-restored rồi đọc lại từ vị trí đó.",
         "The log was restored: discard what you received after the position in log-restored, and read on from there.",
     )
 
-    def __init__(self, cursor: str) -> None:
+    def __init__(self, cursor: str, position: int | None = None) -> None:
         super().__init__(
             f"{cursor}: " + both("không có trong sổ hiện tại", "is not in the log's history")
         )
         self.cursor = cursor
+        self.position = position
 
 
 class FeedUnavailableError(RetryError):
@@ -130,6 +138,7 @@ def _short_event_type_name(event_type: str) -> str:
 
 
 _EVERYTHING: Final = FeedFilter()
+_RESTORES: Final = FeedFilter(types=(LogRestored.word(),))
 _NO_PROOF: Final = ClientProof()
 
 
@@ -166,6 +175,7 @@ class Feed:
             base_url=self.url, auth=proof.auth, transport=transport or Transport(proof.verify)
         )
         self._polls = LongPolls(self._http)
+        self._trail = CursorTrail()
 
     def __enter__(self) -> Self:
         """Return the client."""
@@ -187,6 +197,48 @@ class Feed:
 
         Raise :class:`HistoryLostError`, :class:`FeedRequestError` or :class:`FeedUnavailableError`.
         """
+        if after.isdecimal():
+            self._trail.forget_after(int(after))
+        try:
+            page = self._fetch(after, wanted, limit, wait)
+        except HistoryLostError as error:
+            # The caller asks again later, and then meets any outage itself.
+            with suppress(ThiduaError):
+                error.position = self._find_surviving_position(after)
+            raise
+        self._trail.add(after)
+        self._trail.add(page.cursor)
+        return page
+
+    def _find_surviving_position(self, lost: str) -> int | None:
+        """Return the lowest position to which a restore has returned, of those that may have taken the cursor *lost*."""
+        for position in sorted(self._read_restored_positions()):
+            if position >= position_of(lost):
+                break
+            if not self._has_followed(position):
+                return position
+        return None
+
+    def _read_restored_positions(self) -> Iterator[int]:
+        page = FeedPage(events=(), cursor="0", more=True)
+        while page.more:
+            page = self._fetch(page.cursor, _RESTORES, 100, 0)
+            yield from (
+                one.data.position for one in page.events if isinstance(one.data, LogRestored)
+            )
+
+    def _has_followed(self, position: int) -> bool:
+        """Return whether this consumer is known to have read the log as it continues after a restore to *position*."""
+        cursor = self._trail.first_after(position)
+        if cursor is None:
+            return False
+        try:
+            self._fetch(cursor, _EVERYTHING, 1, 0)
+        except HistoryLostError:
+            return False
+        return True
+
+    def _fetch(self, after: str, wanted: FeedFilter, limit: int, wait: int) -> FeedPage:
         query = httpx.QueryParams(
             after=after,
             limit=limit,
@@ -312,7 +364,7 @@ class GapFiller:
 
         Raise :class:`HistoryLostError` if the log no longer contains the cursor.
         """
-        is_repeat = event.position <= int(self.cursor.partition("-")[0])
+        is_repeat = event.position <= position_of(self.cursor)
         if event.previous == self.cursor:
             yield event
             self.cursor = event.cursor

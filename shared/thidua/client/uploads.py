@@ -7,12 +7,13 @@ import time
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, BinaryIO, Final
 
 import httpx
 
 from thidua._language import both, message_of
 from thidua._network import Transport
+from thidua._os_errors import os_reason
 from thidua.client._answers import NoVerdictError, has_fields, read_answer
 from thidua.client._call import pause
 from thidua.client.client_proof import ClientProof
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
 UPLOADS: Final = "/v1/evidence/uploads"
 TUS: Final = {"tus-resumable": "1.0.0"}
 PART: Final = 8 * CHUNK
+_PIECE: Final = CHUNK // 16
 STATEMENT_SECONDS: Final = 3600
 _TRANSIENT_STATUSES: Final = {408, 423, 429, 460, 502, 503, 504, 507}
 _FINAL_STATES: Final = {"recorded", "unrecorded", "refused"}
@@ -348,8 +350,23 @@ def _save_download(response: httpx.Response, sha256: str, path: Path) -> str:
 
 
 def _read_range(path: Path, offset: int, size: int) -> Iterator[bytes]:
-    with path.open("rb") as file:
-        file.seek(offset)
-        while size > 0 and (chunk := file.read(min(CHUNK // 4, size))):
-            size -= len(chunk)
-            yield chunk
+    try:
+        with path.open("rb") as file:
+            yield from _read_pieces(file, offset, size, path)
+    except OSError as error:
+        raise EvidenceFileError(path, os_reason(error)) from None
+
+
+def _read_pieces(file: BinaryIO, offset: int, size: int, label: Path) -> Iterator[bytes]:
+    """Yield a range in small pieces, because each is one write, and one write has one deadline however slow the line."""
+    file.seek(offset)
+    while size > 0:
+        piece = file.read(min(_PIECE, size))
+        if not piece:
+            shorter = both(
+                "tệp bị ngắn đi trong lúc gửi; hãy gửi lại khi đã lưu xong",
+                "became shorter while it was sent; upload it again once it is saved",
+            )
+            raise EvidenceFileError(label, shorter)
+        size -= len(piece)
+        yield piece

@@ -9,15 +9,18 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
+from thidua import reads
+from thidua.client import _typed_reads as routes
 from thidua.client._client import Client, _Attributes
 from thidua.client.identity import Identity
+from thidua.contracts.units import LogRestored
 from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing._fake_site import FakeSite
+from thidua.testing._fake_site import ORIGIN, FakeSite
 from thidua.testing._feed_events import DataT, feed_event
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
+    from collections.abc import Collection, Iterable, Iterator
 
     from thidua.client.feed import FeedEvent
     from thidua.contracts import EventData
@@ -27,8 +30,8 @@ class FakeClient(Client):
     """
     The real client with a throwaway key, a temporary outbox and a site in memory. It reads no settings.
 
-    Events are validated as usual, but a year's rules are not applied: every valid event is recorded, and every
-    file is accepted. For an async program, pass it to ``thidua.AsyncClient``.
+    Events are validated as usual, but a year's rules are not applied: every valid event is recorded. A file's type
+    is checked as a door does by default. For an async program, pass it to ``thidua.AsyncClient``.
     """
 
     def __init__(self, unit: str = "LCA") -> None:
@@ -38,7 +41,7 @@ class FakeClient(Client):
         key_file = folder / "key.pem"
         key_file.write_bytes(SigningKey.generate(Algorithm.ES256).to_pem())
         settings = {
-            "origin": "thidua.invalid/p0",
+            "origin": ORIGIN,
             "url": "http://thidua.invalid",
             "source": f"/units/{unit}",
             "kid": f"{unit}/test",
@@ -71,6 +74,46 @@ class FakeClient(Client):
     def answer(self, path: str, data: object) -> None:
         """Set the JSON data that ``read(path)`` returns."""
         self._site.answers[path.rstrip("/")] = data
+
+    def answer_year(
+        self,
+        subject: str,
+        *,
+        reports: Iterable[reads.Report] = (),
+        ranking: reads.Ranking | None = None,
+        ballots: Iterable[reads.Ballot] = (),
+        officers: reads.Officers | None = None,
+        pledge: reads.Pledge | None = None,
+    ) -> None:
+        """Set all that the typed reads return for the year *subject*. What is not given is empty, or ``None``."""
+        reports = tuple(reports)
+        for unit in {self.unit, *(report.unit for report in reports)}:
+            own = tuple(report for report in reports if report.unit == unit)
+            self._answer_typed(routes.REPORTS, own, subject=subject, unit=unit)
+        self._answer_typed(routes.RANKING, ranking, subject=subject)
+        self._answer_typed(routes.BALLOTS, tuple(ballots), subject=subject)
+        self._answer_typed(routes.OFFICERS, officers or reads.Officers(), subject=subject)
+        self._answer_typed(routes.PLEDGE, pledge, subject=subject)
+
+    def answer_tasks(self, *tasks: reads.Task, unit: str | None = None) -> None:
+        """Set what ``read_tasks`` returns for a *unit*, by default this client's."""
+        self._answer_typed(routes.TASKS, tasks, unit=unit or self.unit)
+
+    def _answer_typed(
+        self, route: routes.Route[routes.DataT], data: routes.DataT, **parts: str
+    ) -> None:
+        self.answer(route.path(**parts), route.dump(data))
+
+    def restore(self, position: int, *, declared: bool = True) -> None:
+        """
+        Lose the events after *position*, as a restore from a backup does. The next flush resends this client's.
+
+        Unless the restore is *declared*, the log does not record it; deliver ``LogRestored`` to do that later.
+        """
+        self._site.lose_after(position)
+        if declared:
+            restored = LogRestored(position=position, reason="Khôi phục từ bản sao lưu")
+            self.deliver(restored, "BO", source="/authorities/BO")
 
     def deliver(
         self,

@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
+import io
 import json
 import threading
-from collections import deque
+from collections import defaultdict, deque
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
+from thidua._file_types import (
+    DEFAULT_TYPES,
+    detect_office_file_type,
+    detect_type,
+    extension_matches,
+)
+from thidua.client.evidence import UploadStatement, heard
 from thidua.client.feed import FeedEvent, FeedFilter
 from thidua.client.uploads import UPLOADS
 from thidua.contracts import service_of
@@ -22,6 +30,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from thidua.signing import ParsedJws
+
+ORIGIN: Final = "thidua.invalid/p0"
 
 
 class FakeSite(httpx.BaseTransport):
@@ -36,16 +46,19 @@ class FakeSite(httpx.BaseTransport):
         self._position = 0
         self._lock = threading.Lock()
         self._receipts: dict[str, dict[str, Any]] = {}
-        self._heads: dict[str | None, dict[str, object]] = {}
+        self._heads: list[tuple[int, str | None, dict[str, object]]] = []
         self._cursor = "0"
+        self._lost_cursors: set[str] = set()
+        self._history = ""
+        self._store = _FakeStore()
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         if self.is_down:
             message = "simulated outage"
             raise httpx.ConnectError(message, request=request)
-        if request.url.path.startswith(UPLOADS):
-            return _answer_upload(request)
         with self._lock:
+            if request.url.path.startswith(UPLOADS):
+                return self._store.answer(request)
             document = self._answer(request)
         return httpx.Response(document.get("status", 200), json=document)
 
@@ -53,11 +66,25 @@ class FakeSite(httpx.BaseTransport):
         """Add to the feed the event that *build* returns for the next position."""
         with self._lock:
             document = json.loads(build(self._position + 1).to_json())
-            event: FeedEvent[Any] = FeedEvent.model_validate(document | {"previous": self._cursor})
-            self._position = event.position
-            self._feed.append(event)
-            self._cursor = event.cursor
-        return event
+            self._position = document["position"]
+            return self._add_to_feed(document)
+
+    def lose_after(self, position: int) -> None:
+        """Forget the entries after *position*. Later cursors differ from the lost ones, as those of a real log do."""
+        with self._lock:
+            if not 0 <= position <= self._position:
+                message = f"expected a position from 0 to {self._position}, given {position}"
+                raise ValueError(message)
+            self._lost_cursors |= {one.cursor for one in self._feed if one.position > position}
+            self._lost_cursors.discard(str(position))
+            self._history = f"-{int(self._history.lstrip('-') or '0', 16) + 1:016x}"
+            self._position = position
+            self._feed = [one for one in self._feed if one.position <= position]
+            self.recorded[:] = [one for one in self.recorded if one.position <= position]
+            self._heads = [one for one in self._heads if one[0] <= position]
+            kept = (one for one in self._receipts.values() if one["position"] <= position)
+            self._receipts = {receipt["hash"]: receipt for receipt in kept}
+            self._cursor = self._feed[-1].cursor if self._feed else "0"
 
     def _answer(self, request: httpx.Request) -> dict[str, Any]:
         path = request.url.path
@@ -69,7 +96,9 @@ class FakeSite(httpx.BaseTransport):
             case ["events"]:
                 return self._append(request.content)
             case ["keys", *_, "head"]:
-                return {"heads": self._heads}
+                return {"heads": {service: head for _, service, head in self._heads}}
+            case ["status"] if path not in self.answers:
+                return {"origin": ORIGIN, "position": self._position}
             case ["receipts", event_hash] if event_hash in self._receipts:
                 return self._receipts[event_hash]
             case ["feed"]:
@@ -100,14 +129,15 @@ class FakeSite(httpx.BaseTransport):
             "rx": payload["time"],
         }
         self._receipts[event.hash] = receipt
-        self._heads[service_of(payload["type"])] = {"seq": payload["seq"], "hash": event.hash}
+        head = {"seq": payload["seq"], "hash": event.hash}
+        self._heads.append((self._position, service_of(payload["type"]), head))
         if self.refusals:
             self.refusals.popleft()
         else:
-            self._add_to_feed(payload, receipt)
+            self._record(payload, receipt)
         return receipt
 
-    def _add_to_feed(self, payload: dict[str, Any], receipt: dict[str, Any]) -> None:
+    def _record(self, payload: dict[str, Any], receipt: dict[str, Any]) -> None:
         event = as_delivered(
             payload,
             position=receipt["position"],
@@ -115,11 +145,18 @@ class FakeSite(httpx.BaseTransport):
             event_hash=receipt["hash"],
             units=payload.get("onbehalfof") or payload["source"].rpartition("/")[2],
         )
-        self.recorded.append(event)
+        self.recorded.append(self._add_to_feed(json.loads(event.to_json())))
+
+    def _add_to_feed(self, document: dict[str, Any]) -> FeedEvent[Any]:
+        cursors = {"previous": self._cursor, "cursor": f"{document['position']}{self._history}"}
+        event: FeedEvent[Any] = FeedEvent.model_validate(document | cursors)
         self._feed.append(event)
         self._cursor = event.cursor
+        return event
 
     def _feed_page(self, query: httpx.QueryParams) -> dict[str, Any]:
+        if query["after"] in self._lost_cursors:
+            return problem(Code.HISTORY_LOST, {"given": query["after"]})
         wanted = FeedFilter(
             query.get_list("type"), query.get_list("cluster"), query.get_list("unit")
         )
@@ -132,12 +169,25 @@ class FakeSite(httpx.BaseTransport):
         return {"events": events, "cursor": self._cursor, "more": False}
 
 
-def _answer_upload(request: httpx.Request) -> httpx.Response:
-    """Answer as a store that already has every file. An upload's address ends with the file's size."""
-    if request.method == "POST":
-        location = f"{UPLOADS}/{request.headers['upload-length']}"
-        return httpx.Response(HTTPStatus.CREATED, headers={"location": location})
-    size = request.url.path.rpartition("/")[2]
-    return httpx.Response(
-        HTTPStatus.OK, headers={"upload-offset": size}, json={"state": "recorded"}
-    )
+class _FakeStore:
+    """An evidence store that takes a file of any size, and checks its type."""
+
+    def __init__(self) -> None:
+        self._received: defaultdict[str, bytearray] = defaultdict(bytearray)
+
+    def answer(self, request: httpx.Request) -> httpx.Response:
+        statement, _ = heard(request.headers["authorization"], UploadStatement)
+        content = self._received[statement.hash]
+        if request.method == "POST":
+            location = f"{UPLOADS}/{statement.hash}"
+            return httpx.Response(HTTPStatus.CREATED, headers={"location": location})
+        if request.method == "PATCH":
+            content[int(request.headers["upload-offset"]) :] = request.read()
+            return httpx.Response(HTTPStatus.NO_CONTENT)
+        status: dict[str, object] = {"state": "recorded"}
+        kind = detect_type(io.BytesIO(content), detect_office_file_type)
+        if kind is None or kind not in DEFAULT_TYPES or not extension_matches(statement.name, kind):
+            facts = {"given": kind or "?", "expected": list(DEFAULT_TYPES)}
+            status = {"state": "refused", "problem": problem(Code.EVIDENCE_TYPE, facts)}
+        offset = {"upload-offset": str(len(content))}
+        return httpx.Response(HTTPStatus.OK, headers=offset, json=status)

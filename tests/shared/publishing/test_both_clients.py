@@ -15,6 +15,7 @@ from tests.shared.publishing.either_client import KINDS, collect
 from tests.shared.publishing.pretend import SUBJECT
 from thidua.client import _client
 from thidua.client._outgoing import Outgoing
+from thidua.client._uploading import File
 from thidua.client.feed import Feed
 from thidua.refusals import problem
 from thidua.testing.waiting import until
@@ -266,3 +267,79 @@ async def test_a_cancelled_flush_stops_retrying(fake):
         await gate.cancel_here(client.flush(patience=3600))
         await gate.finish()
     assert fake.recorded == []
+
+
+async def test_a_thousand_calls_take_forty_threads_and_a_cancelled_one_does_nothing(fake):
+    opened = threading.Event()
+    threads = set()
+    asked = []
+
+    def answer(request):
+        threads.add(threading.current_thread())
+        asked.append(request.url.params["number"])
+        opened.wait()
+        return httpx.Response(200, json={"data": []})
+
+    fake._transport = httpx.MockTransport(answer)
+    client = thidua.AsyncClient(fake)
+    before = set(threading.enumerate())
+    calls = [asyncio.create_task(client.read("/v1/units", number=n)) for n in range(1000)]
+    await until(lambda: len(asked) == 40, "forty calls")
+    assert set(threading.enumerate()) - before == threads
+    for call in calls[50:]:
+        call.cancel()
+    await asyncio.wait(calls[50:])
+    opened.set()
+    await asyncio.gather(*calls[:50])
+    await until(lambda: not any(one.is_alive() for one in threads), "the end of the threads")
+    assert sorted(map(int, asked)) == list(range(50))
+
+
+async def test_gathered_events_enter_the_outbox_in_the_order_of_their_calls(fake):
+    client = thidua.AsyncClient(fake)
+    ids = [f"e{number}" for number in range(60)]
+    await asyncio.gather(*(client.publish(REPORT, SUBJECT, event_id=one) for one in ids))
+    await client.flush()
+    assert [event.id for event in fake.recorded] == ids
+
+
+async def test_closing_ends_the_follow_of_a_task_that_has_not_started(tmp_path):
+    async with silent_site() as (url, _):
+        async with thidua.AsyncClient(thidua.connect(tmp_path, url=url)) as client:
+            following = asyncio.create_task(asyncio.wait_for(collect(client.follow()), 60))
+        assert await following == []
+
+
+def test_outside_asyncio_a_call_fails_before_it_sends(fake):
+    client = thidua.AsyncClient(fake)
+    with pytest.raises(RuntimeError):
+        client.publish(REPORT, SUBJECT, event_id="outside").send(None)
+    asyncio.run(client.publish(REPORT, SUBJECT, event_id="inside"))
+    assert [event.id for event in fake.recorded] == ["inside"]
+
+
+@pytest.mark.parametrize(("content", "name"), [(b"text", "a.pdf"), (PDF, "a.docx")])
+async def test_the_fake_refuses_a_file_whose_type_a_door_refuses(client, content, name):
+    with pytest.raises(thidua.RejectError, match="EVIDENCE_TYPE"):
+        await client.upload(content, SUBJECT, name=name)
+
+
+@pytest.mark.parametrize("change", [lambda path: path.write_bytes(PDF), lambda path: path.unlink()])
+def test_a_file_that_shrinks_or_vanishes_is_refused_by_name(fake, tmp_path, change):
+    path = tmp_path / "a.pdf"
+    path.write_bytes(PDF * 100)
+
+    def answer(request):
+        if request.method == "POST":
+            change(path)
+        return fake._site.handle_request(request)
+
+    fake._transport = httpx.MockTransport(answer)
+    with pytest.raises(thidua.RejectError, match=r"a\.pdf"):
+        fake.upload(path, SUBJECT)
+
+
+def test_bytes_are_sent_in_pieces_that_a_slow_line_takes_within_one_timeout():
+    content = PDF * 200_000
+    pieces = list(File(content, "a.pdf").read(3, len(content) - 3))
+    assert (b"".join(pieces), max(map(len, pieces))) == (content[3:], 64 * 1024)

@@ -1,0 +1,119 @@
+"""How a consumer learns where to go on after a restore."""
+
+import asyncio
+import shutil
+
+import pytest
+
+import thidua
+from tests.docs.test_typed_programs import PAGES, blocks
+from tests.tools.serve.recovery import record, root_publisher
+from tests.tools.serve.running import Served, succeeded
+from tests.tools.serve.test_lost_machine import CYCLE, THIS_RELEASE, prepare_year, unit_of
+from thidua.client.identity import Identity
+from thidua.testing.waiting import until
+
+YEAR = "BO/CUM/2026"
+REPORT = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")
+
+
+def deliver(fake, count):
+    return [fake.deliver(REPORT, YEAR, source="/units/LCA") for _ in range(count)][-1].cursor
+
+
+def surviving(client, cursor):
+    with pytest.raises(thidua.HistoryLostError) as raised:
+        list(client.follow(after=cursor))
+    return raised.value.position
+
+
+def test_the_position_is_unknown_until_the_restore_is_declared():
+    fake = thidua.testing.FakeClient()
+    cursor = deliver(fake, 5)
+    fake.restore(3, declared=False)
+    deliver(fake, 4)
+    assert surviving(fake, cursor) is None
+
+    fake.deliver(
+        thidua.events.LogRestored(position=3, reason="Mất máy chủ"), "BO", source="/authorities/BO"
+    )
+
+    assert surviving(fake, cursor) == 3
+    assert [event.position for event in fake.follow(after="3")] == [4, 5, 6, 7, 8]
+
+
+def test_of_two_restores_that_the_consumer_missed_the_lower_one_counts():
+    fake = thidua.testing.FakeClient()
+    cursor = deliver(fake, 9)
+    fake.restore(3)
+    deliver(fake, 4)
+    fake.restore(6)
+    assert surviving(fake, cursor) == 3
+
+
+@pytest.mark.parametrize(("is_declared", "position"), [(True, 6), (False, None)])
+def test_a_restore_that_the_consumer_has_followed_does_not_count_again(is_declared, position):
+    fake = thidua.testing.FakeClient()
+    deliver(fake, 4)
+    fake.restore(3)
+    deliver(fake, 1)
+    list(fake.follow(after="3"))
+    cursor = deliver(fake, 4)
+    list(fake.follow(after=cursor))
+
+    fake.restore(6, declared=is_declared)
+
+    assert surviving(fake, cursor) == position
+
+
+def test_the_fake_resends_what_its_restore_has_lost():
+    fake = thidua.testing.FakeClient()
+    for name in ("kept", "lost"):
+        fake.publish(REPORT, YEAR, event_id=name)
+    fake.restore(1)
+    assert [event.id for event in fake.recorded] == ["kept"]
+    fake.flush()
+    assert [(event.id, event.position) for event in fake.recorded] == [("kept", 1), ("lost", 3)]
+
+
+@pytest.mark.system
+@pytest.mark.extended
+async def test_the_manuals_example_follows_through_a_real_restore(tmp_path):
+    names = {"thidua": thidua}
+    exec("\n".join(blocks(PAGES[0])[1:]), names)
+    reports = {}
+
+    def submit(served, summary):
+        data = {"unit": "SOA", "kind": "half-year", "summary": summary}
+        return record(served.url, unit_of(old), "report-submitted.v1", data, CYCLE)
+
+    def lose_machine(old, new):
+        shutil.copytree(old.data / "secrets", new.data / "secrets")
+        shutil.copy(old.data / "settings.env", new.data)
+        (new.data / "secrets" / "founding" / "keys" / "root.pem").unlink()
+        old.kill_all()
+        succeeded(new.admin("restore", tmp_path / "backup", "--reason", "Cháy máy"))
+        new.port = old.port
+        new.url = old.url
+        new.start()
+
+    with Served(tmp_path) as old, Served(tmp_path, "new") as new:
+        prepare_year(THIS_RELEASE, old)
+        old.start("--access", "public")
+        kept = submit(old, "Còn")
+        succeeded(old.admin("backup", tmp_path / "backup"))
+        lost = [submit(old, summary) for summary in ("Mất", "Mất nữa", "Mất nốt")]
+        async with thidua.AsyncClient(thidua.Client(Identity({"url": old.url}))) as client:
+            following = asyncio.create_task(names["collect_reports"](client, reports))
+            await until(lambda: [*reports] == [kept, *lost], lambda: reports)
+            await asyncio.to_thread(lose_machine, old, new)
+            with pytest.raises(thidua.HistoryLostError) as raised:
+                await anext(client.follow(after=str(lost[-1]), wait=False))
+            assert (raised.value.position, following.done()) == (None, False)
+
+            restored = {"position": lost[0] - 1, "reason": "Cháy máy"}
+            record(new.url, root_publisher(old), "log-restored.v1", restored)
+            later = submit(new, "Gửi lại")
+
+            await until(lambda: [*reports] == [kept, later], lambda: reports)
+            following.cancel()
