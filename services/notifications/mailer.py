@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+import structlog
+
+from services.failing_items import FailingItems
 from services.notifications.cluster_roles import running_cycles
 from services.notifications.deadlines import is_digest_due, write_digests
 from services.notifications.news import ready_subjects, waiting_subjects, write_news
@@ -17,11 +20,13 @@ from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from datetime import datetime, timedelta
+    from datetime import date, datetime, timedelta
 
     from services.archive.event_source import EventSource
     from services.notifications.store import Store
     from services.reporting.snapshot import ReadSnapshot
+
+log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +41,7 @@ class Mailer:
     source: EventSource
     quiet: timedelta
     is_sandbox: bool
+    _failing: FailingItems[str] = field(default_factory=lambda: FailingItems(str), init=False)
 
     @contextmanager
     def reading(self) -> Iterator[ReadSnapshot]:
@@ -67,15 +73,34 @@ class Mailer:
             if not (subjects or is_daily_run):
                 return
             running = {one.cycle for one in running_cycles(read)}
-            for subject in subjects:
-                write_news(self.store, read, subject, now, today if subject in running else None)
+            errors = [
+                self._try_news(read, subject, now, today if subject in running else None)
+                for subject in subjects
+            ]
             # A seat is also vacated by the registry, by last year's conference, or by the passing of a day.
             others = running.difference(subjects, waiting_subjects(self.store))
-            for cycle in sorted(others):
-                if is_daily_run or any(_may_vacate_seat(one, cycle) for one in subjects):
-                    write_news(self.store, read, cycle, now, today)
+            errors += [
+                self._try_news(read, cycle, now, today)
+                for cycle in sorted(others)
+                if is_daily_run or any(_may_vacate_seat(one, cycle) for one in subjects)
+            ]
             if is_daily_run:
                 write_digests(self.store, read, log_time, now)
+        if first := next(filter(None, errors), None):
+            raise first
+
+    def _try_news(
+        self, read: ReadSnapshot, subject: str, now: datetime, today: date | None
+    ) -> Exception | None:
+        """Write the mails about one cycle or registry, and return any error, which must not stop the others' mail."""
+        try:
+            write_news(self.store, read, subject, now, today)
+        except Exception as error:  # noqa: BLE001 - raised once the other subjects have had their turn
+            if self._failing.move_back(subject, type(error).__name__):
+                log.error("news_not_written", subject=subject, error=type(error).__name__)  # noqa: TRY400 - the task logs the traceback
+            return error
+        self._failing.forget(subject)
+        return None
 
 
 def _may_vacate_seat(subject: str, cycle: str) -> bool:

@@ -15,7 +15,7 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
 import structlog
-from sqlalchemy import and_, delete, select, update
+from sqlalchemy import and_, delete, false, func, select, update
 from sqlalchemy.dialects.sqlite import insert
 
 from services.notifications.address_book import find_addresses
@@ -51,6 +51,8 @@ RETRY_PERIOD: Final = timedelta(days=5)
 DIGEST_LIFETIME: Final = timedelta(hours=20)
 """An unsent digest is dropped before the next one is written."""
 RETENTION: Final = timedelta(days=30)
+INTERRUPTED: Final = "interrupted: "
+"""The start of the error of a mail at which the connection broke. Either the server or the recipient is the cause."""
 _BATCH: Final = 20
 
 
@@ -118,46 +120,70 @@ class Outbox:
         return [self._render(row) for row in self.store.rows(_pending_mails())]
 
     def deliver(self, connect: Connect, now: datetime) -> bool:
-        """Send a batch of due mails, unless the server failed recently; return whether any was attempted."""
+        """
+        Send a batch of due mails, unless the server failed recently; return whether any was attempted.
+
+        An address at which the connection broke comes last. If it breaks there again, the server's back-off does
+        not delay the other addresses.
+        """
         failure = self.store.variable(SERVER_FAILURE) or {"failures": 0, "retry_at": 0}
-        due = _pending_mails().where(mails.c.retry_at <= to_ms(now))
-        if failure["retry_at"] > to_ms(now) or not self.store.rows(due.limit(1)):
+        is_backing_off = failure["retry_at"] > to_ms(now)
+        if is_backing_off and not failure.get("is_at_suspect"):
+            return False
+        due = _due_mails(now, with_suspects=not is_backing_off)
+        if not self.store.rows(due.limit(1)):
             return False
         self.store.require_writable(now)
         self._drop_outdated_mails(now)
-        outcome = None
+        outcome, failures, is_at_suspect = None, failure["failures"], False
         try:
             with connect() as send:
                 # One at a time, so that a mail that is cancelled meanwhile is not sent.
                 for _ in range(_BATCH):
                     if not (rows := self.store.rows(due.limit(1))):
                         break
+                    is_at_suspect = rows[0].suspect_until is not None
                     self._send(send, rows[0], now)
+                    failures = 0
         except SmtpUnavailableError as error:
-            failures = failure["failures"] + 1
+            failures += 1
             retry_at = to_ms(now + retry_delay(failures))
             log.warning("smtp_unavailable", reason=str(error), failures=failures)
             outcome = {"failures": failures, "retry_at": retry_at, "error": str(error)}
+            outcome["is_at_suspect"] = is_at_suspect
         with self.store.writing() as connection:
             set_variable(connection, SERVER_FAILURE, outcome)
         return outcome is None
 
     def _send(self, send: Callable[[Mail], None], row: Any, now: datetime) -> None:
-        changes: dict[str, object] = {"state": "sent", "letter": None, "error": None}
         try:
             send(self._render(row))
+        except SmtpUnavailableError as error:
+            self._delay(row, now, f"{INTERRUPTED}{error}")
+            raise
         except (MailRefusedError, SendingRefusedError) as error:
-            log.warning("mail_refused", mail=row.id, owner=row.owner, reason=str(error))
             # Only this mail waits, because the server may refuse just one domain or one text.
             is_final = isinstance(error, MailRefusedError) and (
                 error.is_permanent or now - from_ms(row.created_at) > RETRY_PERIOD
             )
-            changes = {
-                "state": "failed" if is_final else "pending",
-                "failures": row.failures + 1,
-                "retry_at": to_ms(now + retry_delay(row.failures + 1)),
-                "error": str(error),
-            }
+            self._delay(row, now, str(error), is_final=is_final)
+        except ValueError as error:
+            # Its text may quote the stored letter.
+            self._delay(row, now, f"not composed: {type(error).__name__}")
+        else:
+            self._update(row, {"state": "sent", "letter": None, "error": None})
+
+    def _delay(self, row: Any, now: datetime, reason: str, *, is_final: bool = False) -> None:
+        log.warning("mail_refused", mail=row.id, owner=row.owner, reason=reason)
+        changes = {
+            "state": "failed" if is_final else "pending",
+            "failures": row.failures + 1,
+            "retry_at": to_ms(now + retry_delay(row.failures + 1)),
+            "error": reason,
+        }
+        self._update(row, changes)
+
+    def _update(self, row: Any, changes: dict[str, Any]) -> None:
         with self.store.writing() as connection:
             this_mail = (mails.c.id == row.id, mails.c.state == "pending")
             connection.execute(update(mails).where(*this_mail).values(changes))
@@ -193,4 +219,25 @@ def _pending_mails() -> Select[*tuple[Any, ...]]:
         .join(addresses, addresses.c.id == mails.c.address_id)
         .where(mails.c.state == "pending")
         .order_by(mails.c.created_at, mails.c.id)
+    )
+
+
+def _due_mails(now: datetime, *, with_suspects: bool) -> Select[*tuple[Any, ...]]:
+    """Return the mails to send, oldest first. Suspects, the addresses at which the connection broke, follow in turn."""
+    broken = (mails.c.state == "pending", mails.c.error.startswith(INTERRUPTED))
+    suspects = (
+        select(mails.c.address_id, func.max(mails.c.retry_at).label("suspect_until"))
+        .where(*broken)
+        .group_by(mails.c.address_id)
+        .subquery()
+    )
+    until = suspects.c.suspect_until
+    is_their_turn = until <= to_ms(now) if with_suspects else false()
+    return (
+        _pending_mails()
+        .add_columns(until)
+        .outerjoin(suspects, suspects.c.address_id == mails.c.address_id)
+        .where(mails.c.retry_at <= to_ms(now), until.is_(None) | is_their_turn)
+        .order_by(None)
+        .order_by(until.nulls_first(), mails.c.created_at, mails.c.id)
     )

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import func, select
 
 from services.archive.event_source import position_of
 from services.notifications.endpoint_changes import RemovedEndpoint, removed_with_backlog
-from services.notifications.outbox import SERVER_FAILURE
+from services.notifications.outbox import INTERRUPTED, SERVER_FAILURE
 from services.notifications.smtp import SendingRefusedError
 from services.notifications.store import addresses, endpoints, mails
 
@@ -35,7 +35,8 @@ class DeliveryReport:
     """
     A summary of deliveries: the number of mail addresses, the number of mails in each state, and the failures.
 
-    ``refused`` lists the owners of the addresses that the mail server rejects.
+    ``refused`` lists the owners of the addresses that the mail server rejects, and ``delayed`` those of the
+    mails that wait for another attempt.
     """
 
     addresses: int
@@ -45,6 +46,7 @@ class DeliveryReport:
     smtp_error: str | None
     endpoints: list[EndpointReport]
     removed_endpoints: list[RemovedEndpoint]
+    delayed: list[str] = field(default_factory=list)
 
 
 def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport:
@@ -52,6 +54,8 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
     [(address_count,)] = store.rows(select(func.count()).select_from(addresses))
     counts = store.rows(select(mails.c.state, func.count()).group_by(mails.c.state))
     refused = store.rows(select(addresses.c.owner).where(addresses.c.error.is_not(None)))
+    has_failed = (mails.c.state == "pending", mails.c.error.is_not(None))
+    delayed = store.rows(select(mails.c.owner).where(*has_failed).distinct())
     failure = store.variable(SERVER_FAILURE) or _longest_refusal(store)
     with store.reading() as connection:
         removed = removed_with_backlog(connection)
@@ -69,12 +73,14 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
             if row.name in configured
         ],
         removed_endpoints=removed,
+        delayed=sorted(owner for (owner,) in delayed),
     )
 
 
 def _longest_refusal(store: Store) -> dict[str, Any]:
     """Return the failures and the error of the waiting mail that the server has refused to send most often."""
-    refused = (mails.c.state == "pending", mails.c.error.startswith(SendingRefusedError.PREFIX))
+    is_refused = mails.c.error.startswith(SendingRefusedError.PREFIX)
+    refused = (mails.c.state == "pending", is_refused | mails.c.error.startswith(INTERRUPTED))
     query = select(mails.c.failures, mails.c.error).where(*refused)
     rows = store.rows(query.order_by(mails.c.failures.desc()).limit(1))
     return {"failures": rows[0].failures, "error": rows[0].error} if rows else {}

@@ -4,9 +4,11 @@ from contextlib import closing
 from datetime import date, timedelta
 
 import pytest
+from sqlalchemy import insert, select
 
 from services.notifications.backup import export_subscriptions, import_subscriptions
 from services.notifications.rules import linked_action, task_link
+from services.notifications.store import notices
 from services.reporting.withholding import WITHHELD
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.notifications.service import QUIET, SITE, Service
@@ -242,3 +244,17 @@ def test_every_request_in_a_mail_starts_with_a_verb():
     verbs += ("duyệt ", "mở ")
     actions = [linked_action(task_link(CYCLE, event.word())) for event in asked]
     assert [action for action in actions if not action.startswith(verbs)] == []
+
+
+def test_news_that_cannot_be_written_holds_up_no_other_subjects_mail(log, service):
+    log.adjust("Nộp muộn", "LCA")
+    service.intake.catch_up()
+    with service.store.writing() as connection:
+        notice = dict(connection.execute(select(notices)).mappings().first())
+        broken = {"id": None, "subject": "A/K/2020", "kind": "of a later release"}
+        connection.execute(insert(notices).values(notice | broken))
+
+    with pytest.raises(KeyError):
+        service.write()
+
+    assert [mail.to for mail in service.deliver()] == ["lca@example.vn"]

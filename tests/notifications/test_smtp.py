@@ -123,6 +123,47 @@ def test_a_refused_address_delays_no_other_and_a_failing_server_loses_nothing(
     assert "@example.vn" not in "".join(capsys.readouterr())
 
 
+def test_an_address_that_ends_the_session_goes_last_and_is_named(log, service, server):
+    sender = sender_for(server.url)
+    server.replies = {"lca@example.vn": "421 4.3.0 Lookup failed"}
+    for number in range(3):
+        log.adjust(f"Nộp muộn lần {number}", "LCA")
+        service.write()
+    for _ in range(14):
+        service.now += timedelta(hours=1)
+        service.outbox.deliver(sender.connect, service.now)
+
+    log.adjust("Nộp muộn", "HGI")
+    service.write()
+    service.outbox.deliver(sender.connect, service.now)
+
+    report = delivery_report(service.store, ())
+    assert [mail["To"] for mail in server.mails] == ["hgi@example.vn"], "no back-off delays it"
+    assert (report.delayed, report.refused, report.mails["pending"]) == (["LCA"], [], 3)
+    assert report.smtp_error == "interrupted: SMTP 421"
+
+
+def test_a_server_that_ends_every_session_gets_one_back_off_and_loses_nothing(log, service, server):
+    codes, sender, connections = ("LCA", "HGI", "SLA"), sender_for(server.url), []
+    for code in codes:
+        log.adjust("Nộp muộn", code)
+    service.write()
+    server.replies = {f"{code.lower()}@example.vn": "421 4.3.2 Shutting down" for code in codes}
+
+    def connect():
+        connections.append(second)
+        return sender.connect()
+
+    for second in range(40):
+        service.outbox.deliver(connect, service.now + timedelta(seconds=second))
+
+    assert connections == [0, 1, 3, 7, 15, 31]
+    server.replies = {}
+    service.outbox.deliver(sender.connect, service.now + timedelta(days=29))
+    report = delivery_report(service.store, ())
+    assert (len(server.mails), report.delayed, report.smtp_failures) == (3, [], 0)
+
+
 @pytest.mark.parametrize(
     ("reply", "is_the_recipients"),
     [

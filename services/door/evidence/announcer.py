@@ -18,6 +18,7 @@ import json
 import os
 from contextlib import contextmanager
 from datetime import datetime
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 import structlog
@@ -26,6 +27,7 @@ from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from services.door.evidence.citations import FileCitationIndex
 from services.door.evidence.recheck import PdfRecheckRequest, PdfRecheckResult
 from services.door.evidence.store import StoreFullError, StoreUnavailableError
+from services.failing_items import FailingItems
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms, to_ms
 from thidua.contracts import event_of, taken_by
@@ -91,6 +93,8 @@ class EvidenceEventPublisher:
         self.cited = FileCitationIndex()
         self._tombstones: set[tuple[UseKey, int]] = set()
         self._reading = asyncio.Lock()
+        self._unread_new = FailingItems["FileUsageRecord"](attrgetter("id"))
+        self._unread_stored = FailingItems["FileUsageRecord"](attrgetter("id"))
 
     def allow_retry(self, key: UseKey) -> None:
         """
@@ -107,7 +111,7 @@ class EvidenceEventPublisher:
         Stop early if an event is neither accepted nor refused, because the next event depends on it.
         """
         await self.read_new_entries()
-        todo = [use for use in uses if self._is_unannounced(use)]
+        todo = self._unread_new.in_turn(use for use in uses if self._is_unannounced(use))
         if not todo:
             return
         kid = self._registered_key_id()
@@ -177,8 +181,9 @@ class EvidenceEventPublisher:
         evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
         try:
             signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
-        except (StoreUnavailableError, StoreFullError):
-            # The storage task reports this error. The file is announced once it can be read again.
+        except (StoreUnavailableError, StoreFullError) as error:
+            # The storage task reports an outage. The file is announced once it can be read again.
+            _move_back(self._unread_new, use, error)
             return False
         except FileNotFoundError:
             # Another door has deleted the file, or is about to put it back.
@@ -210,27 +215,30 @@ class EvidenceEventPublisher:
             )
         kid = self._registered_key_id()
         if is_recordable and kid is not None:
-            summarised = next((use for use in uses if use.key in self._summarised), None)
-            if summarised is not None:
-                if await self._publish_signature_check_event(summarised, kid) != "retry":
-                    self._summarised.discard(summarised.key)
-            elif self._recheck is not None and self._recheck[0]:
-                remaining, result = self._recheck
-                # The file may have been deleted since the request.
-                is_stored = remaining[-1] in uses
-                outcome = (
-                    await self._publish_signature_check_event(remaining[-1], kid)
-                    if is_stored
-                    else None
-                )
-                if outcome != "retry":
-                    remaining.pop()
-                result.checked += outcome in {"same", "changed"}
-                result.changed += outcome == "changed"
-                result.skipped += outcome == "skipped"
+            await self._check_next_pdf(uses, kid)
         if self._recheck is not None and not self._recheck[0]:
             self._request.finish(self._recheck[1])
             self._recheck = None
+
+    async def _check_next_pdf(self, uses: list[FileUsageRecord], kid: str) -> None:
+        summarised = [use for use in uses if use.key in self._summarised]
+        requested = [] if self._recheck is None else self._recheck[0]
+        queue = self._unread_stored.in_turn((*summarised, *reversed(requested)))
+        if not queue:
+            return
+        use = queue[0]
+        # The file may have been deleted since the request.
+        outcome = await self._publish_signature_check_event(use, kid) if use in uses else None
+        if outcome == "retry":
+            return
+        if use in summarised:
+            self._summarised.discard(use.key)
+        elif self._recheck is not None:
+            requested.remove(use)
+            result = self._recheck[1]
+            result.checked += outcome in {"same", "changed"}
+            result.changed += outcome == "changed"
+            result.skipped += outcome == "skipped"
 
     async def _publish_signature_check_event(
         self, use: FileUsageRecord, kid: str
@@ -240,7 +248,8 @@ class EvidenceEventPublisher:
                 return "retry"
             try:
                 signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
-            except (StoreUnavailableError, StoreFullError):
+            except (StoreUnavailableError, StoreFullError) as error:
+                _move_back(self._unread_stored, use, error)
                 return "retry"
             except FileNotFoundError:
                 return "skipped"
@@ -399,6 +408,13 @@ class EvidenceEventPublisher:
             self._attempts[key] = self._attempts.get(key, 0) + 1
             self.refused[key] = str(entry.refused["code"])
             log.warning("evidence_refused", position=entry.position, code=self.refused[key])
+
+
+def _move_back(
+    failing: FailingItems[FileUsageRecord], use: FileUsageRecord, error: Exception
+) -> None:
+    if failing.move_back(use, type(error).__name__):
+        log.warning("evidence_not_read", upload=use.id, error=str(error))
 
 
 @contextmanager

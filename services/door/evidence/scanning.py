@@ -7,7 +7,6 @@ import shlex
 import socket
 import struct
 import subprocess
-import tempfile
 import zipfile
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -16,6 +15,7 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
+from services.door.evidence.store import translate_disk_full
 from thidua.client.evidence import CHUNK, pieces
 from thidua.errors import RejectError, RetryError, SettingsError
 
@@ -172,11 +172,14 @@ def _build_antivirus_test_archive(path: Path) -> Iterator[Path]:
     reveals that case: if ClamAV misses the test virus, it is skipping files of this size.
     """
     size = path.stat().st_size
-    with tempfile.NamedTemporaryFile(prefix="thidua-scanner-test-") as file:
-        with zipfile.ZipFile(file, "w") as archive:
+    # Beside the upload, because the temporary folder may be far smaller than the largest upload.
+    test = path.with_suffix(".test")
+    try:
+        with translate_disk_full(path.parent), zipfile.ZipFile(test, "w") as archive:
             archive.writestr("eicar.com", b"".join(_EICAR))
             with archive.open("room", "w", force_zip64=True) as padding:
                 for offset in range(0, size, CHUNK):
                     padding.write(bytes(min(CHUNK, size - offset)))
-        file.flush()
-        yield Path(file.name)
+        yield test
+    finally:
+        test.unlink(missing_ok=True)

@@ -2,8 +2,8 @@
 On-disk storage for uploads until they are complete and scanned. An upload can be resumed after a crash.
 
 ``<id>.json`` describes the expected file and ``<id>.part`` holds the bytes received. ``<id>.whole`` is a file
-that has passed the hash and type checks and awaits scanning. ``<id>.refused`` records why an upload was
-rejected.
+that has passed the hash and type checks and awaits scanning, and ``<id>.test`` tests the scanner at its size.
+``<id>.refused`` records why an upload was rejected.
 """
 
 from __future__ import annotations
@@ -206,7 +206,7 @@ class UploadSpool:
 
     def delete_upload(self, upload: Upload) -> None:
         """Delete the files of an upload that was stored, rejected, cancelled or has expired."""
-        for kind in ("part", "whole", "json", "lock"):
+        for kind in ("part", "whole", "test", "json", "lock"):
             self._upload_path(upload.id, kind).unlink(missing_ok=True)
 
     def delete_old_rejections(self, before_ms: int) -> None:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import threading
-from typing import TYPE_CHECKING, Final
+from contextlib import contextmanager
+from operator import attrgetter
+from typing import TYPE_CHECKING, Final, TypeVar
 
 import structlog
 
@@ -23,14 +25,20 @@ from services.door.evidence.store import (
     deletion_lock,
     store_upload,
 )
+from services.failing_items import FailingItems
+from services.parser_runner import ParserLimitError
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.door.evidence.scanning import Scan
     from services.door.evidence.spool import Upload, UploadSpool
     from services.door.evidence.store import EvidenceStore
 
 log = structlog.get_logger(__name__)
+
+_FileT = TypeVar("_FileT", "Upload", FileUsageRecord)
 
 RELOAD_MS: Final = 60_000
 """The interval in milliseconds for reloading the records that other replicas have added to the store."""
@@ -43,6 +51,13 @@ _BLOCKING_REASONS: Final[dict[type[Exception], str]] = {
     StoreFullError: "room",
     StoreUnavailableError: "store",
 }
+_FILE_REASONS: Final[dict[type[Exception], str]] = {
+    NoScanResultError: "scanner",
+    StoreFullError: "room",
+    ParserLimitError: "",
+    OSError: "room",
+}
+"""The failures that one file can cause, with the ``fault`` that is shown while it waits."""
 
 
 class StorageWorker:
@@ -66,6 +81,8 @@ class StorageWorker:
         local = store.local.usage_records() if isinstance(store, MigratingStore) else []
         self._unmoved = {use.id: use for use in local}
         self._damaged: set[str] = set()
+        self._failing_uploads = FailingItems["Upload"](attrgetter("id"))
+        self._failing_moves = FailingItems[FileUsageRecord](attrgetter("id"))
         # Local files can be downloaded even if the bucket is unreachable from the start.
         self._update_cache([], local)
 
@@ -101,25 +118,23 @@ class StorageWorker:
 
     def process_uploads(self, now_ms: int) -> None:
         """Verify completed uploads, store the clean ones, delete expired ones, and move some local files."""
-        fault = None
         try:
             if self.fault == "store" or now_ms - self._reloaded_ms >= RELOAD_MS:
                 self.reload()
                 self._reloaded_ms = now_ms
                 self._damaged.clear()
                 self.spool.delete_old_rejections(now_ms - REJECTION_RETENTION_MS)
-            for upload in self.spool.list_uploads():
-                is_due = (
-                    self.spool.bytes_received(upload) == upload.size or now_ms > upload.until_ms
-                )
-                if is_due and not self._process_upload(upload, now_ms):
-                    fault = "scanner"
+            for upload in self._failing_uploads.in_turn(self.spool.list_uploads(), now_ms):
+                if self.spool.bytes_received(upload) == upload.size or now_ms > upload.until_ms:
+                    with _attempt(self._failing_uploads, upload, now_ms):
+                        self._process_upload(upload, now_ms)
             if isinstance(self.store, MigratingStore):
-                self._move_local_files(self.store)
+                self._move_local_files(self.store, now_ms)
         except (ScannerUnavailableError, StoreFullError, StoreUnavailableError) as error:
             self.note_fault(error)
         else:
-            self.fault = fault
+            reasons = (*self._failing_uploads.reasons, *self._failing_moves.reasons)
+            self.fault = next(filter(None, reasons), None)
 
     def note_fault(self, error: Exception) -> None:
         """Set ``fault`` until a round of :meth:`process_uploads` succeeds, and log it if it is new."""
@@ -134,25 +149,29 @@ class StorageWorker:
             self._update_cache([use], [])
         log.info("evidence_deleted", upload=use.id)
 
-    def _move_local_files(self, store: MigratingStore) -> None:
+    def _move_local_files(self, store: MigratingStore, now_ms: int) -> None:
         movable = [use for use in self._unmoved.values() if use.id not in self._damaged]
-        for use in movable[:MOVES_PER_ROUND]:
-            try:
-                with deletion_lock(self.spool.folder, exclusive=True):
-                    store.move(use)
-            except StoreDamagedError as error:
-                self._damaged.add(use.id)
-                log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
-            else:
-                del self._unmoved[use.id]
-                log.info("evidence_moved", upload=use.id, remaining=len(self._unmoved))
+        for use in self._failing_moves.in_turn(movable, now_ms)[:MOVES_PER_ROUND]:
+            with _attempt(self._failing_moves, use, now_ms):
+                self._move_local_file(store, use)
 
-    def _process_upload(self, upload: Upload, now_ms: int) -> bool:
-        """Store or expire one upload. Return ``False`` if the scanner gave no verdict on it."""
+    def _move_local_file(self, store: MigratingStore, use: FileUsageRecord) -> None:
+        try:
+            with deletion_lock(self.spool.folder, exclusive=True):
+                store.move(use)
+        except StoreDamagedError as error:
+            self._damaged.add(use.id)
+            log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
+        else:
+            del self._unmoved[use.id]
+            log.info("evidence_moved", upload=use.id, remaining=len(self._unmoved))
+
+    def _process_upload(self, upload: Upload, now_ms: int) -> None:
+        """Store or expire one upload."""
         try:
             with self.spool.lock_upload(upload.id):
                 if self.spool.find(upload.id) != upload:
-                    return True
+                    return
                 if self.spool.completed_file_path(upload) is None:
                     if self.spool.bytes_received(upload) == upload.size:
                         # The process was killed after the last byte arrived but before the hash was checked.
@@ -161,16 +180,11 @@ class StorageWorker:
                         self.spool.delete_upload(upload)
                         log.info("upload_expired", upload=upload.id)
                 self._store(upload, now_ms)
-        except NoScanResultError as error:
-            # The scanner may still handle other files, so this one must not block them.
-            log.warning("evidence_without_verdict", upload=upload.id, error=str(error))
-            return False
         except StoreDamagedError as error:
             # One damaged file must not prevent the others from being stored.
             log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
         except NotAdmittedError as error:
             log.info("upload_refused", upload=upload.id, code=str(error.code))
-        return True
 
     def _store(self, upload: Upload, now_ms: int) -> None:
         path = self.spool.completed_file_path(upload)
@@ -217,3 +231,20 @@ class StorageWorker:
                 else:
                     del self.uses[use.id]
                 self._by_file[use.sha256] = sorted(others)
+
+
+@contextmanager
+def _attempt(failing: FailingItems[_FileT], file: _FileT, now_ms: int) -> Iterator[None]:
+    """Handle one file. If that fails, the file goes to the back, and only an outage ends the round."""
+    try:
+        yield
+    except tuple(_FILE_REASONS) as error:
+        reason = next(name for kind, name in _FILE_REASONS.items() if isinstance(error, kind))
+        if failing.move_back(file, reason, pause_from_ms=now_ms):
+            log.warning("evidence_file_waits", upload=file.id, reason=reason, error=str(error))
+    except Exception:
+        # This file may be what brings the scanner or the bucket down. The caller reports the error.
+        failing.move_back(file, "")
+        raise
+    else:
+        failing.forget(file)

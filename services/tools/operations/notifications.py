@@ -179,6 +179,12 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
             both("máy chủ thư", "the mail server"),
             f": {report.smtp_error} × {report.smtp_failures}",
         )
+    if report.delayed:
+        yield concat(
+            "  ! ",
+            both("thư chưa gửi được, sẽ thử lại", "will retry the mails to"),
+            f": {', '.join(report.delayed)}",
+        )
     if report.refused:
         yield concat(
             "  ! ",

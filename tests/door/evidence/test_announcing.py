@@ -16,7 +16,7 @@ from pydantic import SecretStr
 
 from services.door.app import DoorSettings, create_app
 from services.door.evidence.bucket import BucketStore
-from services.door.evidence.store import FileUsageRecord, FolderStore, copy_upload
+from services.door.evidence.store import FileUsageRecord, FolderStore, StoreFullError, copy_upload
 from services.tools.scenarios.sandbox import JUDGES
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import STORED, Sender
@@ -267,3 +267,22 @@ async def test_an_auditor_comes_to_the_same_log(house: DoorStack) -> None:
     root = house.founding.root.verifying_key.spki
     again = Rejudging(JUDGES, origin=house.founding.origin, root_spki=root).run(entries)
     assert again.recorded + again.own + again.refused == len(entries)
+
+
+async def test_a_file_that_cannot_be_read_does_not_hold_up_later_announcements(
+    house, folder, monkeypatch
+):
+    first, second = sorted(kept(folder, pdf(4400, mark)) for mark in ("one", "two"))
+    read = FolderStore.read
+
+    def read_all_but_the_first(store, sha256, *args, **options):
+        if sha256 == first:
+            raise StoreFullError("uploads")
+        return read(store, sha256, *args, **options)
+
+    monkeypatch.setattr(FolderStore, "read", read_all_but_the_first)
+    async with another_door(house, folder):
+        await until(lambda: said_of(house, second), "the second file waits for the first")
+        assert await said_of(house, first) == []
+        monkeypatch.undo()
+        await until(lambda: said_of(house, first), "the first file is forgotten")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 import sys
+import tempfile
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -169,3 +170,10 @@ def test_a_setting_that_names_no_scanner_is_refused_at_the_start(setting: str) -
 
 def test_no_setting_is_no_scanner() -> None:
     assert create_scanner("") is None
+
+
+def test_the_scanners_test_archive_needs_no_temporary_folder(clamd, clean, monkeypatch):
+    before = sorted(clean.parent.iterdir())
+    monkeypatch.setattr(tempfile, "tempdir", str(clean.parent / "missing"))
+    assert create_scanner(clamd(None))(clean)
+    assert sorted(clean.parent.iterdir()) == before

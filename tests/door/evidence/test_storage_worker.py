@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import hashlib
 from pathlib import Path
 
@@ -15,7 +16,7 @@ from services.door.evidence.scanning import (
 )
 from services.door.evidence.spool import Upload, UploadSpool
 from services.door.evidence.storage_worker import RELOAD_MS, StorageWorker
-from services.door.evidence.store import FolderStore, StoreFullError
+from services.door.evidence.store import FolderStore, StoreFullError, StoreUnavailableError
 from tests.door.evidence.files import pdf
 from thidua.client.evidence import UploadStatement
 from thidua.refusals import CATALOGUE
@@ -157,6 +158,49 @@ def test_a_file_without_a_verdict_keeps_no_other_from_being_stored(
         one.key for one in uploads if one != first
     }
     assert spool.completed_file_path(first) is not None
+
+
+@pytest.mark.parametrize(
+    ("error", "fault"),
+    [
+        (StoreFullError("uploads"), "room"),
+        (OSError(errno.EIO, "Input/output error"), "room"),
+        (ScannerUnavailableError("ConnectionRefusedError"), "scanner"),
+        (StoreUnavailableError("timeout"), "store"),
+    ],
+)
+def test_a_file_that_always_fails_goes_behind_the_others(spool, store, error, fault):
+    first, *others = sorted(
+        (begun(spool, pdf(5000, mark)) for mark in ("one", "two", "three")), key=lambda one: one.id
+    )
+
+    def scan(path):
+        if path.stem == first.id:
+            raise error
+        return True
+
+    keeping = StorageWorker(spool, store, scan)
+    for _ in range(2):
+        keeping.process_uploads(NOW)
+
+    assert {use.key for use in store.usage_records()} == {one.key for one in others}
+    assert (keeping.fault, spool.list_uploads()) == (fault, [first])
+
+
+def test_a_file_without_a_verdict_is_tried_ever_less_often_and_stays_reported(spool, store):
+    attempts = []
+
+    def scan(_path):
+        attempts.append(second)
+        raise NoScanResultError("TimeoutError")
+
+    begun(spool, pdf(5000))
+    keeping = StorageWorker(spool, store, scan)
+    for second in range(20):
+        keeping.process_uploads(NOW + 1000 * second)
+        assert keeping.fault == "scanner"
+
+    assert attempts == [0, 1, 2, 4, 8, 16]
 
 
 def test_what_the_scanner_does_not_look_into_is_refused_and_its_sender_told(
