@@ -16,6 +16,7 @@ import xlsxwriter
 
 from services.portal.core.documents import blocks as a
 from services.portal.core.documents.packing import strip_timestamps, xml_safe
+from services.portal.core.documents.row_heights import estimate_text_height, split_to_rows
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -30,6 +31,7 @@ _MARGINS: Final = {"left": 1.18, "right": 0.79, "top": 0.79, "bottom": 0.79}
 """The page margins in inches: 30 and 20 mm, as the decree requires."""
 _PIXELS_PER_MM: Final = 96 / 25.4
 _GAP: Final = 12
+_FONT_SIZE: Final = 13
 _MAX_PAGE_HEIGHT: Final = 257 * 72 / 25.4 / 0.7
 """The content height in points that fits on one A4 page when printed at 70 %."""
 _SIGNATURE_HEIGHT: Final = 55
@@ -235,17 +237,24 @@ class _SheetWriter:
         self._heading = self._row
         # Bold text is wider, so measure it one size larger.
         self._end_row(
-            max(_estimate_text_height(item.heading, item.width, 13) for item in table.columns)
+            max(estimate_text_height(item.heading, item.width, 13) for item in table.columns)
         )
-        for row in table.rows:
+        for row in (part for whole in table.rows for part in self._split_row(whole)):
             for index, (column, text) in enumerate(zip(table.columns, row, strict=True)):
                 self._write_cell(index, xml_safe(text), figures=column.figures)
             heights = (
-                _estimate_text_height(text, width, 12)
+                estimate_text_height(text, width, 12)
                 for text, width in zip(row, self._widths, strict=True)
             )
             self._end_row(max(*heights, table.row_height * 72 / 25.4))
         self._end_row(_GAP)
+
+    def _split_row(self, row: Sequence[str]) -> Iterator[Sequence[str]]:
+        """Return a table's row, followed by the rows that continue its overlong texts."""
+        columns = (
+            split_to_rows(text, width, 12) for text, width in zip(row, self._widths, strict=True)
+        )
+        return zip_longest(*columns, fillvalue="")
 
     def _write_cell(self, index: int, text: str, *, figures: bool) -> None:
         cell_format = {"border": 1, "font_size": 12, "align": "center" if figures else "left"}
@@ -264,9 +273,9 @@ class _SheetWriter:
 
     def _write_paragraph(self, text: str, **cell_format: Any) -> None:
         """Write a paragraph across all columns."""
-        self._end_row(
-            self._write_merged_cells(xml_safe(text), 0, len(self._widths) - 1, **cell_format)
-        )
+        size = cell_format.get("font_size", _FONT_SIZE)
+        for part in split_to_rows(xml_safe(text), sum(self._widths), size):
+            self._end_row(self._write_merged_cells(part, 0, len(self._widths) - 1, **cell_format))
 
     def _write_merged_cells(
         self, text: str, first: int, last: int, height: int = 0, **cell_format: Any
@@ -276,15 +285,15 @@ class _SheetWriter:
         if last > first:
             self._sheet.merge_range(self._row, first, self._row, last, "", style)
         self._sheet.write_string(self._row, first, text, style)
-        size, room = cell_format.get("font_size", 13), sum(self._widths[first : last + 1])
+        size, room = cell_format.get("font_size", _FONT_SIZE), sum(self._widths[first : last + 1])
         return max(
-            _estimate_text_height("" if "shrink" in cell_format else text, room, size), height
+            estimate_text_height("" if "shrink" in cell_format else text, room, size), height
         )
 
     def _create_cell_format(self, **cell_format: Any) -> Any:
         usual = {
             "font_name": "Times New Roman",
-            "font_size": 13,
+            "font_size": _FONT_SIZE,
             "text_wrap": True,
             "valign": "top",
         }
@@ -301,32 +310,6 @@ def _signature_lines(signature: a.Signature, role_lines: int) -> list[tuple[str,
             for name in signature.name_lines
         ),
     ]
-
-
-def _estimate_text_height(text: str, width: int, size: int) -> float:
-    """
-    Estimate the height in points of *text* wrapped to *width* millimetres.
-
-    No spreadsheet program fits a row's height to merged cells, and some do not fit other rows either.
-    """
-    room = width * 72 / 25.4 / size - 0.3
-    lines = 0
-    for paragraph in text.split("\n"):
-        lines, used = lines + 1, 0.0
-        for word in paragraph.split(" "):
-            needed = sum(map(_estimate_character_width, word))
-            if used and used + needed > room:
-                lines, used = lines + 1, 0.0
-            lines += int(needed / room)
-            used += needed % room + _estimate_character_width(" ")
-    return lines * size * 1.25
-
-
-def _estimate_character_width(letter: str) -> float:
-    """Estimate a character's width in Times New Roman, as a fraction of the font size."""
-    if letter in " .,;:()/-'ijltI":
-        return 0.29
-    return 1.0 if letter == "…" else 0.69 if letter.isupper() else 0.46
 
 
 def _parse_number(text: str) -> tuple[Decimal, str] | None:

@@ -5,9 +5,10 @@ from __future__ import annotations
 import io
 import time
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import openpyxl
+import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
@@ -15,9 +16,6 @@ from services.portal.core.documents import blocks as a
 from services.portal.core.documents.packing import xml_safe
 from services.portal.core.documents.provenance import SANDBOX_MARK, Provenance
 from services.portal.core.documents.workbook import to_workbook
-
-if TYPE_CHECKING:
-    import pytest
 
 MADE = datetime(2020, 11, 21, 2, 0, tzinfo=UTC)
 
@@ -124,3 +122,18 @@ def test_any_text_stays_text(text: str) -> None:
     assert [cell for cell in found if cell.data_type == "f"] == []
     assert [cell for cell in found if cell.hyperlink] == []
     assert xml_safe(text) in [cell.value for cell in found]
+
+
+@pytest.mark.parametrize("separator", ["\n", " ", ""])
+def test_a_text_too_high_for_a_row_continues_in_further_rows(separator):
+    text = separator.join(f"Kế-hoạch-số-{number}/KH" for number in range(300))
+    table = a.Table("Bảng", (a.Column("TT", 10), a.Column("Ghi chú", 40)), (("1", text), ("2", "")))
+    paper = a.OfficialDocument("Bảng", MADE, (table, a.Note(text)), "")
+
+    [sheet] = opened(to_workbook(paper, Provenance(7, None, sandbox=False))).worksheets
+
+    assert max(row.height for row in sheet.row_dimensions.values()) <= 409
+    numbers, notes = ([str(cell.value or "") for cell in sheet[name]] for name in "AB")
+    first, second = numbers.index("1"), numbers.index("2")
+    assert separator.join(notes[first:second]) == text
+    assert text in separator.join(numbers[second + 2 :])
