@@ -180,6 +180,9 @@ def provision(
         raise typer.Exit(1) from None
     if access and access.reason:
         echo(access.notice(OPEN_UNDER_COMPOSE), err=True)
+    if mounts:
+        # The database's roles are marked with it.
+        secrets.store_log_name(origin)
     for name in secrets.create_missing_secrets():
         echo(name)
     if mounts:

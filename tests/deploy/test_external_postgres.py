@@ -89,6 +89,39 @@ def test_the_script_needs_no_superuser_and_no_default_encoding(server, entries, 
         assert read.position == len(entries)
 
 
+def roles(server):
+    query = (
+        "SELECT rolname, rolpassword, rolcanlogin FROM pg_authid WHERE rolname ~ '^re' ORDER BY 1"
+    )
+    with psycopg.connect(str(server.set(drivername="postgresql"))) as connection:
+        return connection.execute(query).fetchall()
+
+
+@pytest.mark.parametrize(
+    "earlier",
+    [
+        "CREATE ROLE reader NOLOGIN PASSWORD 'of-the-payroll';",
+        create_roles_sql({"reporting": "c", "reader": "d"}, "so.example.vn/it's-another"),
+    ],
+    ids=["another application", "another installation"],
+)
+def test_the_script_takes_over_a_role_only_when_told_to(server, earlier):
+    psql(server, earlier)
+    before = roles(server)
+
+    assert "-v adopt=yes" in refusal_of_script(server, server.username)
+    assert roles(server) == before
+
+    psql(server, f"\\set adopt yes\n{SCRIPT}")
+    psql(server, SCRIPT)
+    after = roles(server)
+    assert [(name, can_log_in) for name, _, can_log_in in after] == [
+        ("reader", True),
+        ("reporting", True),
+    ]
+    assert not set(after) & set(before)
+
+
 @pytest.mark.parametrize("inherits", ["INHERIT", "NOINHERIT"])
 @pytest.mark.parametrize(
     "earlier",

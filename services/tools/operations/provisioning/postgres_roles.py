@@ -3,25 +3,58 @@
 from __future__ import annotations
 
 from typing import Final
+from urllib.parse import quote
 
 
-def create_roles_sql(passwords: dict[str, str]) -> str:
-    """Return idempotent SQL that creates the unprivileged database roles for owning and for querying the read models."""
+def create_roles_sql(passwords: dict[str, str], log_name: str = "") -> str:
+    """
+    Return idempotent SQL that creates the unprivileged database roles for owning and for querying the read models.
+
+    Roles belong to the whole server, so the script marks them with *log_name* and changes no role without that mark.
+    """
+    # The script is ASCII, and this also keeps the name inside its quotes.
+    mark = f"thidua {quote(log_name, safe='/:')}".rstrip()
+    names = ", ".join(f"'{role}'" for role in passwords)
     statements = "".join(
         _ROLE.replace("@role@", role).replace("@password@", password)
         for role, password in passwords.items()
     )
-    return _START + statements + _DATABASE + _EXISTING_DATABASE + _READER
+    roles = _OWN_ROLES.replace("@roles@", names).replace("@mark@", mark)
+    return _START + roles + statements + _DATABASE + _EXISTING_DATABASE + _READER
 
 
 _START: Final = "\\set ON_ERROR_STOP on\n"
-_ROLE: Final = r"""
-SELECT 'CREATE ROLE @role@ LOGIN' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '@role@')\gexec
-ALTER ROLE @role@ PASSWORD '@password@';
+_OWN_ROLES: Final = r"""
+\if :{?adopt}
+SET thidua.adopt = :'adopt';
+\endif
+DO $$
+DECLARE
+  mark text := '@mark@';
+  role_name text;
+  found_mark text;
+BEGIN
+  FOREACH role_name IN ARRAY ARRAY[@roles@] LOOP
+    found_mark := shobj_description(to_regrole(role_name), 'pg_authid');
+    IF to_regrole(role_name) IS NULL THEN
+      EXECUTE format('CREATE ROLE %I', role_name);
+    ELSIF found_mark IS DISTINCT FROM mark AND current_setting('thidua.adopt', true) IS DISTINCT FROM 'yes' THEN
+      RAISE 'the role % exists, and is not marked as this installation''s; nothing was changed', role_name
+        USING DETAIL = format('Its comment is %L, not %L.', found_mark, mark),
+        HINT = 'If this installation has used that role so far, run psql again with -v adopt=yes. '
+          || 'If another application or installation uses it, give this one a PostgreSQL server of its own.';
+    END IF;
+    EXECUTE format('COMMENT ON ROLE %I IS %L', role_name, mark);
+  END LOOP;
+END $$;
 """
+_ROLE: Final = "ALTER ROLE @role@ LOGIN PASSWORD '@password@';\n"
 _DATABASE: Final = r"""
 -- Only a superuser or a member of a role may create a database for it.
 SELECT 'GRANT reporting TO CURRENT_USER' WHERE NOT pg_has_role('reporting', 'USAGE')\gexec
+-- From version 16, a member may inherit a role's rights without the right to take the role.
+SELECT 'GRANT reporting TO CURRENT_USER WITH SET TRUE'
+  WHERE CASE WHEN current_setting('server_version_num')::int >= 160000 THEN NOT pg_has_role('reporting', 'SET') END\gexec
 -- The locale of a server with another encoding may not allow UTF8.
 SELECT 'CREATE DATABASE thidua OWNER reporting TEMPLATE template0 ENCODING UTF8'
   || CASE pg_encoding_to_char(encoding) WHEN 'UTF8' THEN '' ELSE ' LOCALE "C"' END

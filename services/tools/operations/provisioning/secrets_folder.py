@@ -223,7 +223,9 @@ class SecretsFolder:
             role: self._role_password(name, self.postgres, role)
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
-        self._write_if_changed("postgres_roles.sql", STORE_UID, create_roles_sql(passwords))
+        named = self.folder / ORIGIN_FILE
+        roles = create_roles_sql(passwords, named.read_text("utf-8") if named.exists() else "")
+        self._write_if_changed("postgres_roles.sql", STORE_UID, roles)
         self._write_if_changed(DIGESTS_FILE, APPLICATION_UID, key_digests(self.folder / FOUNDING))
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
@@ -245,11 +247,12 @@ class SecretsFolder:
         return decision
 
     def populate_container_folders(self, origin: str | None) -> None:
-        """
-        Store the log's name, and give each container a folder with the secrets that it needs.
+        """Store the log's name, and give each container a folder with the secrets that it needs."""
+        self.store_log_name(origin)
+        link_mounts(self.folder)
 
-        The name is *origin* if given, or else the existing log's name, or else a random one.
-        """
+    def store_log_name(self, origin: str | None) -> None:
+        """Store *origin* if it is given, or else the existing log's name, or else a random one."""
         home, stored = self.folder / FOUNDING, self.folder / ORIGIN_FILE
         if not origin and (home / RECORD).exists():
             origin = GenesisRecord.read(home).origin
@@ -258,7 +261,6 @@ class SecretsFolder:
             earlier = stored.read_text(encoding="utf-8")
             origin = None if earlier.startswith("sandbox/") else earlier
         self._write_if_changed(ORIGIN_FILE, APPLICATION_UID, origin or generate_log_name())
-        link_mounts(self.folder)
 
     def _redis_address(self, discovery_password: str) -> StoreAddress:
         """Return the address of Redis. A host that becomes a single machine again returns to its own container."""
