@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from functools import lru_cache
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final, TypeAlias, TypeVar
 
 from thidua.text import CollationKey, collation_key
@@ -16,13 +17,29 @@ K = TypeVar("K")
 NameKey: TypeAlias = tuple[tuple[CollationKey, int], ...]
 
 _NUMBER_OR_WORD: Final = re.compile(r"(\d+)|([^\W\d_]+)")
+_ROMAN_DIGITS: Final = {"I": 1, "V": 5, "X": 10}
 
 
 @lru_cache(maxsize=8192)
 def name_key(name: str) -> NameKey:
-    """Return the sort key of a name, so that ``Phường 2`` precedes ``Phường 10``. Case and punctuation are ignored."""
+    """
+    Return the sort key of a name, so that ``Phường 2`` precedes ``Phường 10``, and ``Cụm V`` precedes ``Cụm IX``.
+
+    Punctuation is ignored, and so is case, except that Roman numbers are upper-case.
+    """
     parts = _NUMBER_OR_WORD.findall(unicodedata.normalize("NFC", name))
-    return tuple((_word_key(word), int(number or 0)) for number, word in parts)
+    return tuple(
+        ((), value) if (value := _roman_value(word)) else (_word_key(word), int(number or 0))
+        for number, word in parts
+    )
+
+
+def _roman_value(word: str) -> int:
+    """Return the value of a word that has only the letters I, V and X, or else 0."""
+    if not set(word) <= _ROMAN_DIGITS.keys():
+        return 0
+    values = [_ROMAN_DIGITS[letter] for letter in word]
+    return sum(-value if value < after else value for value, after in pairwise((*values, 0)))
 
 
 _word_key: Final = lru_cache(maxsize=8192)(collation_key)

@@ -92,8 +92,13 @@ def collation_key(text: str) -> CollationKey:
 
     The key is case-insensitive, so strings that differ only in case keep their order.
     """
-    words = unicodedata.normalize("NFC", text).casefold().split()
+    words = _fold_case(unicodedata.normalize("NFC", text)).split()
     return tuple(_word_collation_key(word) for word in words)
+
+
+def _fold_case(text: str) -> str:
+    # The Icelandic Ð looks like Đ, and older keyboards and converters produce it.
+    return text.casefold().replace("ð", "đ")
 
 
 def _word_collation_key(word: str) -> tuple[tuple[int, ...], tuple[int, ...]]:

@@ -18,3 +18,12 @@ def test_decomposed_letters_sort_like_composed_ones() -> None:
 
 def test_choices_are_ordered_by_name_and_not_by_code() -> None:
     assert list(sorted_by_name({"A": "Phường 10", "B": "Phường 2"})) == ["B", "A"]
+
+
+def test_roman_numbers_sort_by_value_and_the_look_alike_letter_as_its_original():
+    names = [
+        *("Cụm I", "Cụm 2", "Cụm IV", "Cụm V", "Cụm IX", "Cụm X", "Cụm XIV", "Cụm 15", "Cụm Vi"),
+        *("Dầu Tiếng", "Ðà Nẵng", "Đắk Lắk", "Gia Lai"),
+    ]
+    by_code_points = sorted(names)
+    assert sorted(by_code_points, key=name_key) == names
