@@ -172,6 +172,12 @@ def test_two_halls_at_one_address_follow_the_log_and_still_get_pages(site, prefi
         assert {one.result().status_code for one in polls} == {207}
 
 
+def test_the_polls_of_a_hall_full_of_voters_do_not_use_up_the_limit_for_pages(site):
+    with httpx.Client(base_url=site.client.base_url, verify=False) as phones:
+        answers = {phones.get("/bo-phieu/dien-bien.json?phieu=a").status_code for _ in range(340)}
+    assert answers == {207}
+
+
 def test_a_process_that_is_away_is_told_of_in_words(site: Site) -> None:
     site.behind.stop("ballots")  # no test of this site comes after this one
     answer = site.client.get("/bo-phieu")
