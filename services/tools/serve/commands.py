@@ -242,12 +242,19 @@ def serve(
         if has_notifications(os.environ | system.environment):
             system.ports[NOTIFICATIONS] = free_port()
         system.ports[CARETAKER] = free_port()
-        addresses = _process_urls(system) | {SITE_NAME: local_url}
-        system.environment["THIDUA_PROCESS_URLS"] = format_process_urls(addresses)
+
+        def publish_addresses() -> None:
+            addresses = _process_urls(system) | {SITE_NAME: local_url}
+            system.environment["THIDUA_PROCESS_URLS"] = format_process_urls(addresses)
+            # The caretaker reads the addresses when it starts, and the supervisor starts it again.
+            if CARETAKER in system.running:
+                system.running[CARETAKER].send_signal(signal.SIGTERM)
+            write_whole(folder.addresses_file, json.dumps(addresses).encode())
+
         write_whole(folder.public_url_file, site.encode())
-        write_whole(folder.addresses_file, json.dumps(addresses).encode())
+        publish_addresses()
         stack.callback(folder.addresses_file.unlink, missing_ok=True)
-        Supervisor(system, _print_status).run(
+        Supervisor(system, _print_status, publish_addresses).run(
             lambda: echo(join("\n", _welcome_lines(folder, system, site, mode, link)))
         )
     _print_status(both("Đã dừng", "stopped"))

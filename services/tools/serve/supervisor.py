@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import shutil
+import socket
 import time
 from contextlib import suppress
 from dataclasses import dataclass
@@ -13,7 +15,7 @@ from services.tools.runtime.processes import REDIS
 from thidua._language import both, concat, message_of
 from thidua.errors import ThiduaError
 from thidua.service._exits import describe_exit
-from thidua.service.embedded_redis import NotStartedError
+from thidua.service.embedded_redis import LOOPBACK, NotStartedError, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -72,10 +74,16 @@ class Supervisor:
     """
     A supervisor that starts the service processes and restarts any that exits. Redis must already be running.
 
-    Redis is restarted too if it exits.
+    Redis is restarted too if it exits. A service whose port has been taken gets a new one; *on_moved* is then called.
     """
 
-    def __init__(self, system: System, report: Callable[[str], None]) -> None:
+    def __init__(
+        self,
+        system: System,
+        report: Callable[[str], None],
+        on_moved: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._on_moved = on_moved
         self._system = system
         self._report = report
         self._was_ready = False
@@ -137,6 +145,34 @@ class Supervisor:
             if name == REDIS:
                 self._system.valkey.start()
             else:
+                self._replace_taken_port(name)
                 self._system.launch(name)
         except (NotStartedError, OSError) as error:
             self._report(message_of(error))
+
+    def _replace_taken_port(self, name: str) -> None:
+        ports = self._system.ports
+        if not _is_taken(old := ports[name]):
+            return
+        while (new := free_port()) in ports.values():
+            pass
+        ports[name] = new
+        self._report(
+            concat(
+                f"{name}: ",
+                both(
+                    f"cổng {old} đã bị chương trình khác dùng, chuyển sang cổng {new}",
+                    f"another program has taken port {old}, moving to port {new}",
+                ),
+            )
+        )
+        self._on_moved()
+
+
+def _is_taken(port: int) -> bool:
+    try:
+        # As a service does, this ignores the connections of its previous run that are still closing.
+        socket.create_server((LOOPBACK, port)).close()
+    except OSError as error:
+        return error.errno == errno.EADDRINUSE
+    return False

@@ -3,6 +3,7 @@
 import json
 import shutil
 import signal
+import socket
 import stat
 from base64 import b64decode
 from contextlib import closing
@@ -132,6 +133,32 @@ def test_killed_processes_are_restarted(running, unit, names):
     wait_until(lambda: running.admin("status").returncode == 0, running.output)
     assert all(f"{name} bị dừng bởi tín hiệu SIGKILL" in running.output() for name in names)
     assert entry(running.url, running.register_unit(unit))
+
+
+@pytest.mark.extended
+def test_a_service_whose_port_was_taken_moves_to_another(running):
+    addresses = running.data / "run" / "addresses.json"
+    old = httpx.URL(json.loads(addresses.read_text())["door"]).port
+    door, caretaker = running.child("door"), running.child("caretaker")
+    # The supervisor is held, so that it cannot restart the door before the port is taken.
+    running.process.send_signal(signal.SIGSTOP)
+    try:
+        door.kill()
+        wait_until(lambda: not is_listening(old), "the door's end")
+        other_program = socket.create_server(("127.0.0.1", old))
+    finally:
+        running.process.send_signal(signal.SIGCONT)
+
+    with other_program:
+        wait_until(lambda: f"another program has taken port {old}" in running.output(), "a move")
+        wait_until(lambda: not is_alive(caretaker), "the caretaker's restart")
+        wait_until(lambda: running.admin("status").returncode == 0, running.output)
+        assert entry(running.url, running.register_unit("YBI"))
+
+
+def is_listening(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
 def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(running, served):
