@@ -10,6 +10,7 @@ from importlib import import_module
 from pathlib import Path
 
 import pytest
+from pydantic import create_model
 
 from tests.released.judge_version import COMMAND
 from tests.released.opened import FROZEN
@@ -21,6 +22,7 @@ from thidua.contracts import CONTRACTS, SERVICES, EventData, event_of
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.remedies import REMEDIES, NoRemedy
 from thidua.deciding.judge_versions import CHANGES, NEWEST
+from thidua.words._plurals import format_sentence
 from thidua.words.events import EVENTS, event_name
 
 ROOT = Path(__file__).parents[2]
@@ -68,6 +70,8 @@ def lacks_of(kind):
         yield f"tests/shared/contracts/golden/{kind.TYPE}.json: an example that its year records: {fault}"
     if kind is not event_of(kind.TYPE):
         return
+    for noun in uncounted_nouns(kind, EVENTS[kind.TYPE].en):
+        yield f"shared/thidua/words/_plurals.py: the counted noun “{noun}”"
     if not issubclass(kind, judged(service)):
         yield f"services/{service}/domain/: a row in the rules of its topic"
     if issubclass(kind, DerivedEventData) == (kind in REMEDIES):
@@ -79,10 +83,36 @@ def lacks_of(kind):
     if kind.SINCE > FIRST_JUDGE_VERSION:
         yield from snapshot_lacks_of(kind.word())
     if kind.SINCE == NEWEST:
-        if not any(kind.word() in change.en for change in CHANGES[NEWEST]):
-            yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"
-        if f"`{kind.word()}`" not in (ROOT / "docs/rules.md").read_text("utf-8"):
-            yield "docs/rules.md: a sentence with the short name in backticks"
+        yield from open_version_lacks_of(kind.word())
+
+
+def open_version_lacks_of(word):
+    if not any(word in change.en for change in CHANGES[NEWEST]):
+        yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"
+    rules = (ROOT / "docs/rules.md").read_text("utf-8")
+    if f"`{word}`" not in rules:
+        yield "docs/rules.md: a sentence with the short name in backticks"
+    if f"\n| {NEWEST} | " not in rules.partition("## Earlier versions")[2]:
+        yield f"docs/rules.md: a row for version {NEWEST} in the table of earlier versions"
+
+
+def uncounted_nouns(kind, sentence):
+    """Yield the plural nouns that follow a number in an English sentence, and stay plural after 1."""
+    for name, noun in re.findall(r"\{(\w+)\} ([a-z]+[^su\W]s)\b", sentence):
+        field = kind.model_fields.get(name)
+        is_number = field and re.search(r"\b(int|Decimal)\b", str(field.annotation))
+        if (
+            is_number
+            and "year" not in name
+            and format_sentence(f"{{n}} {noun}", {"n": "1"}) == f"1 {noun}"
+        ):
+            yield noun
+
+
+def test_a_noun_that_would_stay_plural_after_one_is_found():
+    kind = create_model("Counted", visits=int, unit=str)
+    sentence = "{unit} reports {visits} visits on {visits} days"
+    assert list(uncounted_nouns(kind, sentence)) == ["visits"]
 
 
 def snapshot_lacks_of(word):
