@@ -128,6 +128,7 @@ from thidua.contracts._topics.rulebook import (
     BaseSalarySet,
     DeadlineExtended,
     DossierRequirementsSet,
+    ExtensionCancelled,
 )
 from thidua.contracts._topics.rulebook import CalendarPublishedV2 as CalendarPublished
 from thidua.contracts._topics.rulebook import RegulationIssuedV4 as RegulationIssued
@@ -281,6 +282,7 @@ __all__ = [
     "ExampleFollowed",
     "ExampleReported",
     "ExceptionGranted",
+    "ExtensionCancelled",
     "FileTakenDown",
     "HandsRecorded",
     "HonourRulesSet",

@@ -1098,3 +1098,13 @@
   - SYT officer-carried-over: {office: chair, unit: QU, elected_on: 2026-10-13, basis: QĐ 155}
   - SYT officer-carried-over: {office: deputy, unit: XU, elected_on: 2026-10-13, basis: QĐ 156}
   - SYT ballot-event-withdrawn: {event: officer-carried-over, item: {office: deputy, unit: XU}, reason: Ghi nhầm đơn vị}
+
+# An extension is cancelled, and stays so when the deadline is brought forward.
+2026-10-14 08:00:
+  - addition: extension-cancelled
+  - {year: 2026, cluster: K2}
+  - SYT regulation-issued: {<<: *schools, year: 2026, basis: QĐ 157/QĐ-SYT, deadlines: {yearly_report: {date: 2026-10-07, kind: at-latest}, cluster_report: {date: 2026-11-15, kind: at-latest}}}
+  - SYT deadline-extended: {deadline: cluster_report, last_day: 2026-11-20, reason: Hội nghị họp muộn}
+  - SYT deadline-extended: {deadline: cluster_report, last_day: 2026-11-15, reason: Hội nghị họp đúng hạn}
+  - SYT regulation-issued: {<<: *schools, year: 2026, basis: QĐ 158/QĐ-SYT, deadlines: {yearly_report: {date: 2026-10-07, kind: at-latest}, cluster_report: {date: 2026-11-05, kind: at-latest}}}
+  - read: [$api/board]

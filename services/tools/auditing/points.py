@@ -204,10 +204,21 @@ def _explain_punctuality(
     return reporting
 
 
+def _extensions_in_force(earlier: CycleEvents) -> list[RecordedEvent[u.DeadlineExtended]]:
+    cancelled = {
+        one.data.deadline: one.position for one in earlier.all_of_type(u.ExtensionCancelled)
+    }
+    return [
+        one
+        for one in earlier.events_in_force(u.DeadlineExtended)
+        if one.position > cancelled.get(one.data.deadline, 0)
+    ]
+
+
 def _add_deadlines(earlier: CycleEvents, chain: Explanation) -> None:
     if regulation := earlier.regulation():
         chain.add_event(regulation, "thời hạn báo cáo", "deadlines of reports")
-    for extension in earlier.events_in_force(u.DeadlineExtended):
+    for extension in _extensions_in_force(earlier):
         if extension.data.deadline in {"half_year_report", "yearly_report"}:
             chain.add_event(extension, "gia hạn báo cáo", "extension of a report's deadline")
 
@@ -217,7 +228,7 @@ def reporting_of(earlier: CycleEvents, unit: str, judge: int) -> Reporting:
     regulation = earlier.regulation()
     if regulation is None:
         return _NO_REPORTS
-    extensions = earlier.events_in_force(u.DeadlineExtended)
+    extensions = _extensions_in_force(earlier)
     frame = Frame(
         earlier.cycle, extensions={one.data.deadline: one.data.last_day for one in extensions}
     )

@@ -78,6 +78,7 @@ from thidua.contracts._topics.rulebook import CalendarPublished as CalendarPubli
 from thidua.contracts._topics.rulebook import CalendarPublishedV2 as CalendarPublishedV2
 from thidua.contracts._topics.rulebook import DeadlineExtended as DeadlineExtended
 from thidua.contracts._topics.rulebook import DossierRequirementsSet as DossierRequirementsSet
+from thidua.contracts._topics.rulebook import ExtensionCancelled as ExtensionCancelled
 from thidua.contracts._topics.rulebook import RegulationIssued as RegulationIssued
 from thidua.contracts._topics.rulebook import RegulationIssuedV2 as RegulationIssuedV2
 from thidua.contracts._topics.rulebook import RegulationIssuedV3 as RegulationIssuedV3
@@ -252,6 +253,7 @@ UnitsCycleEvent = (
     | CycleClosed
     | RulebookAdoptedV5
     | DeadlineExtended
+    | ExtensionCancelled
     | ExceptionGranted
     | UnitSuspended
     | SuspensionLifted

@@ -35,6 +35,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         u.CycleClosed,
         u.CycleEventWithdrawn,
         u.DeadlineExtended,
+        u.ExtensionCancelled,
         u.RulebookAdoptedV5,
         r.RecordingGranted,
         r.RecordingEnded,
@@ -54,7 +55,7 @@ OF_REGISTRIES: Final[frozenset[type[EventData]]] = frozenset(
 HANDLED_EVENT_TYPES: Final = OF_FRAMES | OF_REGISTRIES
 
 
-def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911 - a flat dispatch
+def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
     """Return a cycle's shared state *frame* after applying *event*; unrelated events leave it unchanged."""
     if type(event.data) not in OF_FRAMES:
         return frame
@@ -75,6 +76,8 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911 - 
             return replace(frame, recording=apply_permission_change(frame.recording, change))
         case u.DeadlineExtended(deadline=name, last_day=day):
             return replace(frame, extensions={**frame.extensions, name: day})
+        case u.ExtensionCancelled(deadline=name):
+            return replace(frame, extensions=omit(frame.extensions, name))
         case decision if isinstance(decision, OfficerDecision):
             return _after_officer_decision(frame, decision, event)
         case b.BallotEventWithdrawn() as withdrawal:

@@ -564,6 +564,14 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Văn bản giấy có ngày trước ngày bầu hoặc cử đơn vị kế nhiệm được nhập thay đơn vị điều hành vào ngày đó.",
             "A paper that is dated before a successor was named is recorded for the unit that acted on that day.",
         ),
+        Bilingual(
+            "Đơn vị rời cụm hoặc giải thể trước ngày cuối năm mà chưa được chấm đủ điểm thì không xếp hạng, và không cản việc chốt điểm.",
+            "A unit with incomplete scores that left or was dissolved before the year's last day is not ranked, and does not block the closing.",
+        ),
+        Bilingual(
+            "Gia hạn đã hủy không có hiệu lực trở lại khi thời hạn trong quy định được dời sớm hơn.",
+            "A cancelled extension stays cancelled when the regulation's deadline moves (extension-cancelled).",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

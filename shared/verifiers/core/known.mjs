@@ -139,6 +139,7 @@ export const EVENT_NAMES = new Map([
   ["thidua.units.evidence-stored.v1", "lưu tệp kiểm chứng"],
   ["thidua.units.evidence-stored.v2", "lưu tệp kiểm chứng"],
   ["thidua.units.exception-granted.v1", "cho hưởng ngoại lệ"],
+  ["thidua.units.extension-cancelled.v1", "hủy gia hạn"],
   ["thidua.units.file-taken-down.v1", "gỡ tệp"],
   ["thidua.units.honour-rules-set.v1", "quy định tiêu chuẩn khen thưởng cá nhân, tập thể"],
   ["thidua.units.honour-rules-set.v2", "quy định tiêu chuẩn khen thưởng cá nhân, tập thể"],

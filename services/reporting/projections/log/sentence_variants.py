@@ -19,6 +19,7 @@ from services.reporting.projections.voting.void_reasons import translate_void_re
 from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
+from thidua.contracts import units as u
 from thidua.contracts import wire_names
 from thidua.words.events import EVENTS
 
@@ -60,6 +61,21 @@ def _proposals_by_consent(read: ReadSnapshot, cycle: str, rows: list[Row]) -> _F
         "The cluster proposes {unit} for “{title}” (agreed without a vote)",
     )
     return ((row, variant) for row in rows if row["position"] in agreed)
+
+
+def _cancellations(read: ReadSnapshot, cycle: str, rows: list[Row]) -> _Found:
+    """In the log, the judge's cancellation directly follows the extension that names the regulation's own day."""
+    follow = {
+        row["position"]
+        for row in read.rows(
+            timeline, subject=cycle, type=u.ExtensionCancelled.TYPE, outcome="recorded"
+        )
+    }
+    variant = Variant(
+        "{who} hủy gia hạn “{deadline}”: {reason}",
+        "{who} cancelled the extension of the deadline “{deadline}”: {reason}",
+    )
+    return ((row, variant) for row in rows if row["position"] + 1 in follow)
 
 
 def _outcomes_of_revotes(read: ReadSnapshot, cycle: str, rows: list[Row]) -> _Found:
@@ -158,6 +174,7 @@ def _title_decided(read: ReadSnapshot, row: Row) -> str | None:
 
 _REFUSALS: Final = {*wire_names(b.AwardRefused), *wire_names(c.CommendationRefused)}
 _KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, str, list[Row]], _Found]]] = {
+    u.DeadlineExtended: _cancellations,
     b.ProposalRecorded: _proposals_by_consent,
     b.OutcomeDecided: _outcomes_of_revotes,
     b.TallyPublished: _tallies_of_slips,

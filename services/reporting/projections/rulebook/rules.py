@@ -262,14 +262,20 @@ def cycle_regulation(
 
 
 def _extended_deadlines(read: ReadSnapshot, cycle: str, day: date | None) -> dict[str, date]:
-    granted = read.rows(extensions, cycle=cycle)
-    if granted and day is not None:
-        # The table has only the latest extension of each deadline, and not its date.
-        entries = read.rows(
-            timeline, subject=cycle, type=u.DeadlineExtended.TYPE, outcome="recorded"
+    if day is None:
+        granted = read.rows(extensions, cycle=cycle)
+    elif day == date.min:
+        granted = []
+    else:
+        # The table has only the extensions in force, and not their dates.
+        types = {u.DeadlineExtended.TYPE, u.ExtensionCancelled.TYPE}
+        entries = read.values(
+            timeline, "position", "rx", "facts", subject=cycle, type=types, outcome="recorded"
         )
-        granted = [row["facts"] for row in entries if local_day(parse_instant(row["rx"])) <= day]
-    return {one["deadline"]: date.fromisoformat(one["last_day"]) for one in granted}
+        granted = [facts for _, rx, facts in sorted(entries) if local_day(parse_instant(rx)) <= day]
+    # A cancellation has no last day.
+    latest = {one["deadline"]: one.get("last_day") for one in granted}
+    return {name: date.fromisoformat(last_day) for name, last_day in latest.items() if last_day}
 
 
 def days_late(read: ReadSnapshot, cycle: str, name: DeadlineName, rx: str | None) -> int:

@@ -19,12 +19,13 @@ from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
-from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding._rule_versions import (
     DEADLINES_FOLLOW_SCHOOL_YEAR_SINCE,
     REGULATION_AMENDED_AFTER_RANKING_SINCE,
     REGULATION_PER_CLUSTER_GROUP_SINCE,
 )
+from thidua.deciding._topic import only_generated
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.deciding.working_days import is_weekend
@@ -127,8 +128,8 @@ def decide_deadline_extended(data: u.DeadlineExtended, context: CycleContext) ->
     """
     Validate the extension of one deadline for one cycle.
 
-    The new date cannot be earlier than the regulation's. Report deadlines cannot be extended once scoring is
-    closed, because points for punctuality depend on them.
+    The new date cannot be earlier than the regulation's, and that date itself cancels the extension. Report
+    deadlines cannot be extended once scoring is closed, because points for punctuality depend on them.
     """
     if refusal := check_publisher(context, data):
         return refusal
@@ -146,6 +147,9 @@ def decide_deadline_extended(data: u.DeadlineExtended, context: CycleContext) ->
         return Refused(Code.DATE_INVALID, {"given": str(data.last_day), "expected": expected})
     if context.cycle.scoring_closed and data.deadline in {"half_year_report", "yearly_report"}:
         return state_fault(Phrase.SCORING_CLOSED, Phrase.SCORING_OPEN)
+    if data.last_day == deadline.last_day and context.version >= u.ExtensionCancelled.SINCE:
+        cancelled = u.ExtensionCancelled(deadline=data.deadline)
+        return Recorded(follows=(DerivedEvent(cancelled, frame.subject),))
     return Recorded()
 
 
@@ -345,7 +349,7 @@ TOPIC: Final = RegistryTopic[EventData](
         u.DossierRequirementsSet: decide_dossier_requirements_set,
     }
 )
-EXTENSIONS: Final = Topic[u.DeadlineExtended](
-    rules={u.DeadlineExtended: decide_deadline_extended},
+EXTENSIONS: Final = Topic[EventData](
+    rules={u.DeadlineExtended: decide_deadline_extended, **only_generated(u.ExtensionCancelled)},
     authority_actions=_available_extension_actions,
 )

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.units.domain.topic import SharedState
 from thidua.deciding._rule_versions import (
     CLOSING_DAY_IRRELEVANT_SINCE,
+    PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE,
     SCORED_WITHOUT_REGISTRATION_SINCE,
     UNIT_WITHOUT_SHEET_LEFT_OUT_SINCE,
 )
@@ -63,7 +64,9 @@ def entrants_by_facts(context: CycleContext) -> Entrants:
     registry = context.registry
     cycle = context.cycle
     first, last = cycle_date_range(registry, cycle.frame)
-    staying = {*members_since(registry, cycle.frame, last), *scored_as_members(registry, cycle)}
+    remaining = members_since(registry, cycle.frame, last)
+    leavers = scored_as_members(registry, cycle).difference(remaining)
+    staying = {*remaining, *(unit for unit in leavers if not _left_partly_scored(context, unit))}
     members = members_since(registry, cycle.frame, first)
     reasons: dict[str, LeftOutReason] = {}
     for unit in members:
@@ -74,6 +77,21 @@ def entrants_by_facts(context: CycleContext) -> Entrants:
         elif unit not in cycle.checks:
             reasons[unit] = "not-scored"
     return Entrants(tuple(unit for unit in members if unit not in reasons), tuple(reasons), reasons)
+
+
+def _left_partly_scored(context: CycleContext, unit: str) -> bool:
+    """Return whether a former member is left out because some of its points are missing, from judge version 11."""
+    cycle, rulebook = context.cycle, context.frame.rulebook
+    if context.version < PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE or rulebook is None:
+        return False
+    # The activation must not outdate a published ranking that gives another reason.
+    published = cycle.ranking if cycle.scoring_closed else None
+    if published is not None and published.left_out_reasons.get(unit) != "left":
+        return False
+    if unit not in cycle.checks:
+        return True
+    scores = cycle.verified_scores(rulebook.scoring, unit, context.registry, context.version)
+    return any(score.points is None for score in scores.values())
 
 
 def _lacks_registration(context: CycleContext, unit: str) -> bool:

@@ -11,6 +11,7 @@ from thidua.contracts._about import About
 from thidua.contracts._remedy import ANY_TIME, Bilingual, Remedy, correctable_by_authority
 from thidua.contracts.base import (
     Code,
+    DerivedEventData,
     EventData,
     LegalBasis,
     Name,
@@ -349,6 +350,23 @@ class DeadlineExtended(EventData):
                 "deadline": FieldWords("Thời hạn", "Deadline", codes="deadline"),
                 "last_day": FieldWords("Gia hạn đến hết ngày", "New last day"),
             },
+        )
+
+
+class ExtensionCancelled(DerivedEventData):
+    """The authority named the regulation's own last day, so the regulation's *deadline* applies again, wherever it moves."""
+
+    TYPE: ClassVar[str] = "thidua.units.extension-cancelled.v1"
+    SINCE: ClassVar[int] = 11
+    deadline: DeadlineName
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="hủy gia hạn",
+            vi="Hạn “{deadline}” trở lại theo quy định",
+            en="The regulation's deadline “{deadline}” applies again",
+            labels={"deadline": FieldWords("Thời hạn", "Deadline", codes="deadline")},
         )
 
 

@@ -16,6 +16,7 @@ from tests.portal.features.workspace.office import (
     SET_UP,
     THIS_YEAR,
     UNITS,
+    cluster_events,
     day,
     mistyped,
     new_cluster,
@@ -105,6 +106,27 @@ async def test_a_reports_date_or_an_extension_changes_the_points_for_punctuality
     assert await office.ranking() == ["BB 95", "AA 90"]
     await office.sign({"bao-cao/yearly/BB/ngay": day("20/11")})
     assert await office.ranking() == ["AA 90", "BB 85"]
+
+
+@pytest.mark.parametrize("version", [10, 11])
+async def test_an_earlier_deadline_applies_despite_a_cancelled_extension_or_the_review_names_the_cluster(
+    tmp_path, version
+):
+    office, second = new_cluster(tmp_path, judge_version=version), CYCLE.replace("K1", "K2")
+    office.send(json.loads(json.dumps(cluster_events(("EE", "FF"), "Cụm 2")).replace("K1", "K2")))
+    await office.sign(SET_UP)
+    own_rules = {key: text for key, text in SET_UP.items() if not key.startswith("han/")}
+    await office.sign(own_rules | {"lanh-dao/0": "EE", "lanh-dao/1": "FF"}, second)
+    for extension in (day("20/11"), ""):
+        await office.sign({"gia-han/yearly_report": extension})
+    earlier = {"han/yearly_report": day("5/11")}
+
+    is_named = "Cụm số 1: hạn" in text_of((await office.post("", earlier, second)).text)
+    await office.sign(earlier, second)
+
+    assert is_named == bool((await office.api("board"))["extensions"]) == (version == 10)
+    await office.sign({"gia-han/yearly_report": "" if is_named else day("6/11")})
+    assert bool((await office.api("board"))["extensions"]) != is_named
 
 
 async def test_a_self_assessment_has_its_own_date_which_can_be_corrected(office):
