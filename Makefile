@@ -8,6 +8,9 @@ LOCK := requirements/dev.lock
 MAKEFLAGS += --no-print-directory
 # Keep the files of a folder in order, so that each worker builds their shared fixtures only once.
 WORKERS := -n auto --maxprocesses 4 --dist loadfile --no-loadscope-reorder
+# One file runs in one worker anyway, and starting workers takes longer than most files do.
+TEST_PATHS := $(filter tests%,$(ARGS))
+WORKERS := $(if $(and $(filter 1,$(words $(TEST_PATHS))),$(findstring .py,$(TEST_PATHS))),,$(WORKERS))
 # Cache bytecode even if the shell disables it: otherwise every process spends seconds compiling at start-up.
 export PYTHONDONTWRITEBYTECODE :=
 
@@ -92,7 +95,7 @@ run: server
 	@$(BIN)/thidua serve $(ARGS)
 
 # The order of a set of strings is fixed too, so that a run can be repeated exactly.
-test: server
+test: $(STAMP)
 	@$(foreach program,$(MISSING),echo "$(program) is not installed, so the verifiers that need it are not tested" >&2;)
 	@PYTHONHASHSEED=0 $(BIN)/python -m pytest -q $(WORKERS) --everyday -m "$(EVERYDAY)" $(ARGS)
 

@@ -38,6 +38,9 @@ configure_hypothesis()
 # A developer's shell may choose a language, as the manual advises.
 os.environ.pop("THIDUA_LANGUAGE", None)
 
+MAY_NEED_SERVER = {"slow", "servers", "system", "redis", "postgres", "ballots", "page", "desk"}
+"""The markers of all tests but those of pure code."""
+
 
 class AtOnce:
     """A plugin that prints each failure when it happens instead of at the end of the run."""
@@ -75,12 +78,15 @@ def pytest_configure(config: pytest.Config) -> None:
         config.pluginmanager.register(AtOnce(reporter))
 
 
-def pytest_collection_finish() -> None:
+def pytest_collection_finish(session: pytest.Session) -> None:
     """Exclude the imported modules and the collected tests from garbage collection, as the services do."""
     collect_seldom()
+    marks = {mark.name for item in session.items for mark in item.iter_markers()}
+    if not marks.isdisjoint(MAY_NEED_SERVER):
+        get_server()
 
 
-def pytest_sessionstart() -> None:
+def get_server() -> None:
     """Get a server first: without one, hundreds of tests would each fail with the same error."""
     if os.environ.keys() & {"THIDUA_TEST_REDIS_URL", "THIDUA_TEST_REDIS_BIN"}:
         return
