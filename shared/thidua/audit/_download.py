@@ -14,12 +14,28 @@ import httpx
 
 from thidua._language import both, concat, english
 from thidua._network import Transport
+from thidua.audit._newer_key import NEWER_KEY
 from thidua.client._answers import NoVerdictError, foreign_answer, naming_certificate, read_answer
 from thidua.client._retry_after import parse_retry_after
 from thidua.errors import RetryError
-from thidua.tlog._key_fingerprint import LOG_KEY, NoLogKeyError, claimed_policy, write_log_key
+from thidua.tlog._key_fingerprint import (
+    LOG_KEY,
+    NoLogKeyError,
+    claimed_policy,
+    has_fingerprint,
+    require_fingerprint,
+    write_log_key,
+)
+from thidua.tlog._log_keys import (
+    LOG_KEYS,
+    is_superseded,
+    names_key,
+    parse_log_keys,
+    read_log_keys,
+    write_log_keys,
+)
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, _FileNotServedError
-from thidua.tlog.kept_notes import PACK, PACKED, _read_notes_from_tarball
+from thidua.tlog.kept_notes import PACK, PACKED, KeptNotes, _read_notes_from_tarball
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, NoteKey, read_checkpoint, read_note
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.prints import FOLDER as PRINTS
@@ -43,6 +59,8 @@ if TYPE_CHECKING:
 SECONDS: Final = 30.0
 PROGRESS: Final = "download-progress"
 """The file that records how many entries an unfinished download has stored."""
+FORMER_NOTES: Final = "former"
+"""The folder of a copy that keeps the notes which only a former key has signed, and which the server no longer has."""
 _WRITE_BATCH: Final = 16 * WIDTH
 """The number of entries written to disk in one batch."""
 _MAX_LISTING_BYTES: Final = 64 << 20
@@ -132,6 +150,13 @@ class RemoteArchive:
             raise
         return claimed_policy(log_key, self._entries(0, size)[0] if size else b"")
 
+    def find_policy(self, fingerprint: str) -> Policy:
+        """Return the server's keys that have the parsed *fingerprint*, or raise ``OtherKeysError``."""
+        claimed = self.claimed_policy()
+        if has_fingerprint(claimed, fingerprint):
+            return claimed
+        return require_fingerprint(claimed, fingerprint, self._download_log_keys())
+
     def copy_log(
         self,
         folder: Path,
@@ -145,9 +170,15 @@ class RemoteArchive:
         copy. In that case the local checkpoint is left unchanged. The progress *bar* is entered after the first
         request, which may ask for a passphrase.
         """
-        local_size = _count_local_entries(folder, policy)
+        local_size = self._count_local_entries(folder, policy)
         newest = self._download_checkpoint()
-        policy.check(newest)
+        try:
+            policy.check(newest)
+        except ArchiveFaultError as error:
+            with suppress(ArchiveAwayError):
+                if is_superseded(policy.log, self._download_log_keys()):
+                    error.remedy = both(*NEWER_KEY)
+            raise
         if newest.size < local_size:
             raise ArchiveFaultError(
                 CHECKPOINT,
@@ -209,8 +240,47 @@ class RemoteArchive:
         for path in paths:
             if path == latest or not self._is_local_file_up_to_date(folder, path):
                 write_whole(folder / path, self._download_notes(path), folders=written)
+        if LOG_KEYS in lines:
+            write_whole(folder / LOG_KEYS, write_log_keys(self._download_log_keys()))
         sync_folders(written)
         return True
+
+    def renew_notes(self, folder: Path, key: NoteKey) -> None:
+        """Download again those of the copy's notes that were fetched before *key* countersigned them."""
+        if key not in read_log_keys(folder)[1:]:
+            return
+        for name in (KEPT, PRINTS):
+            notes = KeptNotes(folder, name).every()
+            outdated = {note.where.split()[0] for note in notes if not names_key(note.raw, key)}
+            for path in sorted(outdated):
+                try:
+                    write_whole(folder / path, self._download_notes(path))
+                except _NotFoundError as error:
+                    if not error.is_absent:
+                        raise
+                    # A restore has lost the note. The copy's entries have been compared with the log all the same.
+                    write_whole(folder / FORMER_NOTES / path, (folder / path).read_bytes())
+                    (folder / path).unlink()
+
+    def _download_log_keys(self) -> tuple[NoteKey, ...]:
+        try:
+            return parse_log_keys(self._download(LOG_KEYS, MOST_NOTE_BYTES, _parse_log_keys))
+        except _NotFoundError:
+            return ()
+
+    def _count_local_entries(self, folder: Path, policy: Policy) -> int:
+        if not (folder / CHECKPOINT).exists():
+            return 0
+        checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
+        try:
+            policy.check(checkpoint)
+        except ArchiveFaultError:
+            # The copy may be older than the policy's key. It is still kept only if a log under that key extends it.
+            keys = self._download_log_keys()
+            former = keys[: keys.index(policy.log)] if policy.log in keys else ()
+            if not any(checkpoint.signed_by(key)[0] for key in former):
+                raise
+        return checkpoint.size
 
     def _copy_from_old_server(self, folder: Path, size: int) -> bool:
         """
@@ -334,17 +404,14 @@ def _parse_log_key(data: bytes) -> NoteKey:
     return NoteKey.parse(data.decode().strip())
 
 
-def _parse_listing(data: bytes) -> None:
-    if CHECKPOINT not in data.decode().splitlines() or not data.endswith(b"\n"):
+def _parse_log_keys(data: bytes) -> None:
+    if not parse_log_keys(data):
         raise ValueError(data[:80])
 
 
-def _count_local_entries(folder: Path, policy: Policy) -> int:
-    if not (folder / CHECKPOINT).exists():
-        return 0
-    checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
-    policy.check(checkpoint)
-    return checkpoint.size
+def _parse_listing(data: bytes) -> None:
+    if CHECKPOINT not in data.decode().splitlines() or not data.endswith(b"\n"):
+        raise ValueError(data[:80])
 
 
 def _read_progress(folder: Path, policy: Policy) -> int:

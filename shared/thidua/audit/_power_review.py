@@ -14,6 +14,7 @@ from thidua.audit._caveats import MAX_RESULTS, Caveat, affected_results, format_
 from thidua.clock import to_ms
 from thidua.contracts import Scope
 from thidua.contracts import units as u
+from thidua.deciding._root_keys import is_root_key_name
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import judged_by
 
@@ -45,6 +46,7 @@ class PowerReview:
         self._report = report
         self._focus = focus
         self._root_owner = ""
+        self._first_root_kid = ""
         self._root_kids: set[str] = set()
         self._is_handed_over = False
         self._root_uses: dict[str, _KeyUse] = {}
@@ -108,6 +110,7 @@ class PowerReview:
         match event.data:
             case u.LogOpened(root_kid=kid):
                 self._root_owner = event.source
+                self._first_root_kid = kid
                 self._root_kids.add(kid)
             case u.KeyRegisteredV2(kid=kid, owner=owner):
                 self._add_key(
@@ -122,7 +125,9 @@ class PowerReview:
                 if not pending:
                     self._add_key(entry, kid, event.source, by_owner=by_owner)
             case u.KeyRotated(kid=old, new_kid=new):
-                if old in self._root_kids:
+                if old in self._root_kids or (
+                    event.source == self._root_owner and is_root_key_name(new, self._first_root_kid)
+                ):
                     self._root_kids.add(new)
                 if old in self._added_keys:
                     self._added_keys[new] = _KeyUse(entry.position, event.source)
@@ -148,6 +153,8 @@ class PowerReview:
         return event.source == owner and event.kid not in self._added_keys
 
     def _add_key(self, entry: Entry, kid: str, owner: str, *, by_owner: bool) -> None:
+        if owner == self._root_owner and is_root_key_name(kid, self._first_root_kid):
+            self._root_kids.add(kid)
         # A revoked key counts too: whoever can add a key can revoke the old one first.
         if owner in self._owners_with_key and not by_owner:
             self._added_keys[kid] = _KeyUse(entry.position, owner)

@@ -10,6 +10,7 @@ from zipfile import BadZipFile, ZipFile
 
 from thidua._language import both, concat, english
 from thidua.tlog._key_fingerprint import LOG_KEY
+from thidua.tlog._log_keys import LOG_KEYS
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import PACK, PACKED
 from thidua.tlog.notes import MOST_NOTE_BYTES
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 _ARCHIVE_PATH: Final = re.compile(
-    rf"{CHECKPOINT}|{LOG_KEY}|({KEPT}|{PRINTS})/[0-9]{{12}}({re.escape(PACK)})?"
+    rf"{CHECKPOINT}|{LOG_KEY}|{LOG_KEYS}|({KEPT}|{PRINTS})/[0-9]{{12}}({re.escape(PACK)})?"
     rf"|{TILES}/({ENTRIES}|[0-7])/(x[0-9]{{3}}/){{0,5}}[0-9]{{3}}(\.p/[0-9]{{1,3}})?"
 )
 _MAX_FILE_BYTES: Final = PACKED * MOST_NOTE_BYTES

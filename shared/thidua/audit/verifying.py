@@ -17,6 +17,7 @@ from thidua._worker_pools import reporting_lost_workers, usable_cores
 from thidua.audit import workers as parts
 from thidua.audit._caveats import Caveat, Severity
 from thidua.audit._honours import check_workbooks
+from thidua.audit._newer_key import find_newer_key
 from thidua.audit._paper_review import PaperCheck, check_texts
 from thidua.audit._receipt_review import unused_file_caveats
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
@@ -284,6 +285,8 @@ def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None
     except ArchiveUnreadableError as error:
         findings.unreadable("V03", message_of(error))
         return None, None
+    if newer := find_newer_key(task.folder, task.policy.log):
+        findings.add_caveat(newer)
     try:
         Policy(task.policy.log).check(checkpoint)
     except ArchiveFaultError as error:

@@ -116,7 +116,7 @@ def print_policy(
     with exit_on_archive_error():
         if is_url(source):
             with connect_to_site(source, read_token_file) as remote:
-                typer.echo(write_policy(trust.policy(Path(), remote.claimed_policy)), nl=False)
+                typer.echo(write_policy(trust.policy(Path(), remote.find_policy)), nl=False)
         else:
             with open_archive(source, trust, None) as (_, policy):
                 typer.echo(write_policy(policy), nl=False)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Annotated, Final
@@ -19,8 +20,8 @@ from thidua.cli._terminal import echo
 from thidua.errors import ThiduaError
 from thidua.tlog._key_fingerprint import (
     MistypedFingerprintError,
+    find_policy,
     parse_key_fingerprint,
-    read_claimed_policy,
     require_fingerprint,
 )
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, _FileNotServedError
@@ -97,15 +98,14 @@ class TrustAnchor:
             message = concat(error, ". ", error.remedy)
             raise typer.BadParameter(message, param_hint="--fingerprint") from None
 
-    def policy(self, folder: Path, claimed: Callable[[], Policy]) -> Policy:
+    def policy(self, folder: Path, find: Callable[[str], Policy]) -> Policy:
         """
         Return the trust policy with which to verify the archive in *folder*.
 
-        Without a policy file, the keys stored in the archive itself (*claimed*) are used, but only if they
-        match the user's fingerprint.
+        Without a policy file, *find* returns those of the archive's own keys that match the user's fingerprint.
         """
         if self.policy_file is None:
-            return require_fingerprint(claimed(), self.fingerprint or "")
+            return find(self.fingerprint or "")
         policy = policy_in(self.policy_file, folder)
         if self.fingerprint is not None:
             require_fingerprint(policy, self.fingerprint)
@@ -139,7 +139,7 @@ def open_archive(
     """Yield the archive's folder and its policy. A ZIP file or a site is first copied to a temporary folder."""
     path = Path(source)
     if path.is_dir():
-        yield path, trust.policy(path, lambda: read_claimed_policy(path))
+        yield path, trust.policy(path, partial(find_policy, path))
         return
     if not is_url(source) and not path.is_file():
         raise ArchiveUnreadableError(source, both("không phải thư mục", "is not a folder"))
@@ -149,7 +149,7 @@ def open_archive(
             yield folder, copy_archive(source, folder, trust, read_token_file)[0]
         else:
             extract_archive(path, folder)
-            yield folder, trust.policy(folder, lambda: read_claimed_policy(folder))
+            yield folder, trust.policy(folder, partial(find_policy, folder))
 
 
 def copy_archive(
@@ -157,10 +157,11 @@ def copy_archive(
 ) -> tuple[Policy, int]:
     """Create or update a complete copy of the archive at *url*; return its policy and its number of entries."""
     with connect_to_site(url, read_token_file) as remote:
-        policy = trust.policy(folder, remote.claimed_policy)
+        policy = trust.policy(folder, remote.find_policy)
         size = remote.copy_log(folder, policy, progress_bar(both("Tải về", "downloading")))
         if not remote.copy_notes(folder, size):
             echo(_NO_LISTING, err=True)
+        remote.renew_notes(folder, policy.log)
     return policy, size
 
 

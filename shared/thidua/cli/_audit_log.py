@@ -29,8 +29,8 @@ from thidua.client._receipt_files import files_in, read_receipt_files
 from thidua.clock import LOCAL, WallClock
 from thidua.errors import RejectError
 from thidua.tlog._key_fingerprint import parse_key_fingerprint
+from thidua.tlog._log_keys import read_log_keys, update_policy_file
 from thidua.tlog.faults import ArchiveFaultError, _GivenFileUnreadableError
-from thidua.tlog.policy import write_policy
 from thidua.tlog.tiles import CHECKPOINT
 
 if TYPE_CHECKING:
@@ -176,9 +176,7 @@ def _open(
             yield opened
         return
     policy, _ = copy_archive(source, folder / _ARCHIVE_FOLDER, trust, token)
-    # The auditor may have added witnesses to the file.
-    if not (folder / _POLICY_FILE).exists():
-        (folder / _POLICY_FILE).write_text(write_policy(policy), encoding="utf-8")
+    update_policy_file(folder / _POLICY_FILE, policy, read_log_keys(folder / _ARCHIVE_FOLDER))
     yield folder / _ARCHIVE_FOLDER, policy
 
 

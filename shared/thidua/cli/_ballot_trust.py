@@ -13,11 +13,7 @@ from thidua.audit._download import connect
 from thidua.cli._archive_source import is_url
 from thidua.cli._terminal import localised
 from thidua.client.identity import UnsetError
-from thidua.tlog._key_fingerprint import (
-    parse_key_fingerprint,
-    read_claimed_policy,
-    require_fingerprint,
-)
+from thidua.tlog._key_fingerprint import find_policy, parse_key_fingerprint
 from thidua.tlog.policy import write_policy
 from thidua.tlog.writing import write_whole
 
@@ -26,8 +22,8 @@ if TYPE_CHECKING:
     from thidua.tlog.policy import Policy
 
 _QUESTION: Final = both(
-    "Mã nhận dạng sổ (7 nhóm ký tự, trong biên bản lập sổ)",
-    "The log's key fingerprint (seven groups, in the minutes of its set-up)",
+    "Mã nhận dạng sổ (7 hoặc 8 nhóm ký tự, trong biên bản mới nhất)",
+    "The log's key fingerprint (seven or eight groups, in the latest minutes)",
 )
 
 
@@ -49,14 +45,14 @@ def policy_file(settings: Identity, archive: str) -> Path:
         except typer.Abort:
             raise UnsetError("policy") from None
         fingerprint = parse_key_fingerprint(typed)
-        policy = require_fingerprint(_claimed_policy(settings, archive), fingerprint)
+        policy = _find_policy(settings, archive, fingerprint)
         write_whole(kept, write_policy(policy).encode())
     return kept
 
 
-def _claimed_policy(settings: Identity, archive: str) -> Policy:
+def _find_policy(settings: Identity, archive: str, fingerprint: str) -> Policy:
     if not is_url(archive):
-        return read_claimed_policy(Path(archive))
+        return find_policy(Path(archive), fingerprint)
     proof = settings.proof()
     with connect(archive, Transport(proof.verify), proof.auth) as remote:
-        return remote.claimed_policy()
+        return remote.find_policy(fingerprint)

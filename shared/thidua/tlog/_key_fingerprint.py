@@ -8,6 +8,7 @@ which change over time. ``shared/verifiers/core/policy.mjs`` implements the same
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from hashlib import sha256
 from typing import TYPE_CHECKING, Final
 
@@ -17,16 +18,18 @@ from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError, StopError, ThiduaError
 from thidua.log.entry import read_entry
+from thidua.tlog._log_keys import read_log_keys
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
     from pathlib import Path
 
 LOG_KEY: Final = "log-key"
-"""The archive file with the checkpoint key. It is deliberately no policy file, so it cannot be passed as one."""
+"""The archive file with the oldest checkpoint key that still signs. It is deliberately no policy file, so it cannot be passed as one."""
 _DIGITS: Final = 24
 """96 bits of the hash. Only second preimages matter: whoever generates the keys can sign two logs anyway."""
 _CHECK_DIGITS: Final = 4
@@ -37,8 +40,8 @@ class MistypedFingerprintError(RejectError):
     """The text is not a key fingerprint, or its check digits are wrong."""
 
     remedy = both(
-        "Chép lại đủ 7 nhóm, mỗi nhóm 4 ký tự, từ biên bản lập sổ.",
-        "Copy all 7 groups of 4 characters again from the paper record.",
+        "Chép lại đủ 7 nhóm (8 nhóm nếu sổ đã thay khóa), mỗi nhóm 4 ký tự, từ biên bản.",
+        "Copy all 7 groups of 4 characters (8 if the log's keys were replaced) again from the paper record.",
     )
 
     def __init__(self) -> None:
@@ -73,10 +76,16 @@ class NoLogKeyError(StopError):
         )
 
 
-def key_fingerprint(policy: Policy) -> str:
-    """Return the fingerprint of the policy's log key and root key, as seven groups of four hex digits."""
+def key_fingerprint(policy: Policy, log_keys: Sequence[NoteKey] = ()) -> str:
+    """
+    Return the fingerprint of the policy's log key and root key, as seven groups of four hex digits.
+
+    A key that is not the first of *log_keys* gets an eighth group. Releases before 0.13.0 cannot look such a key
+    up, and the group makes them report a typing error instead of a forged log.
+    """
     keys = f"thidua-key-fingerprint/v1\n{policy.log.vkey}\n{policy.root_spki or ''}\n"
-    return _with_check_digits(sha256(keys.encode()).hexdigest()[:_DIGITS].upper())
+    digits = sha256(keys.encode()).hexdigest()[:_DIGITS].upper()
+    return _with_check_digits(digits, is_long=policy.log in log_keys[1:])
 
 
 def parse_key_fingerprint(text: str) -> str:
@@ -87,19 +96,32 @@ def parse_key_fingerprint(text: str) -> str:
     log.
     """
     digits = re.sub(r"[\s.–-]", "", text.upper()).translate(_LOOKALIKES)
-    if not digits.isascii() or len(digits) != _DIGITS + _CHECK_DIGITS:
+    if not digits.isascii() or len(digits) - _DIGITS not in (_CHECK_DIGITS, 2 * _CHECK_DIGITS):
         raise MistypedFingerprintError
-    printed = _with_check_digits(digits[:_DIGITS])
+    printed = _with_check_digits(digits[:_DIGITS], is_long=len(digits) > _DIGITS + _CHECK_DIGITS)
     if printed.replace("-", "") != digits:
         raise MistypedFingerprintError
     return printed
 
 
-def require_fingerprint(policy: Policy, fingerprint: str) -> Policy:
-    """Return *policy* if its keys have the parsed *fingerprint*; otherwise raise :class:`OtherKeysError`."""
-    if key_fingerprint(policy) != fingerprint:
-        raise OtherKeysError(fingerprint)
-    return policy
+def has_fingerprint(policy: Policy, fingerprint: str) -> bool:
+    """Return whether the policy's keys have the parsed *fingerprint*, with or without its eighth group."""
+    return fingerprint.startswith(key_fingerprint(policy))
+
+
+def require_fingerprint(
+    policy: Policy, fingerprint: str, log_keys: Sequence[NoteKey] = ()
+) -> Policy:
+    """Return *policy* with the log key, its own or one of *log_keys*, that has the parsed *fingerprint*, or raise :class:`OtherKeysError`."""
+    for key in (policy.log, *log_keys):
+        if has_fingerprint(candidate := replace(policy, log=key), fingerprint):
+            return candidate
+    raise OtherKeysError(fingerprint)
+
+
+def find_policy(folder: Path, fingerprint: str) -> Policy:
+    """Return the keys of the archive in *folder* that have the parsed *fingerprint*, or raise :class:`OtherKeysError`."""
+    return require_fingerprint(read_claimed_policy(folder), fingerprint, read_log_keys(folder))
 
 
 def claimed_policy(log_key: bytes, first_entry: bytes) -> Policy:
@@ -133,6 +155,7 @@ def write_log_key(key: NoteKey) -> bytes:
     return f"{key.vkey}\n".encode()
 
 
-def _with_check_digits(digits: str) -> str:
-    check = sha256(digits.encode()).hexdigest()[:_CHECK_DIGITS].upper()
+def _with_check_digits(digits: str, *, is_long: bool) -> str:
+    length = 2 * _CHECK_DIGITS if is_long else _CHECK_DIGITS
+    check = sha256(digits.encode()).hexdigest()[:length].upper()
     return "-".join(re.findall(".{4}", digits + check))

@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from thidua.tlog._key_fingerprint import LOG_KEY
+from thidua.tlog._log_keys import LOG_KEYS
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.partial_tiles import read_tile
@@ -26,6 +27,6 @@ def read_address(archive: Path, address: str) -> bytes:
     """
     if note := _NOTE.fullmatch(address):
         return KeptNotes(archive, note[1]).read(int(note[2]))
-    if address == LOG_KEY:
+    if address in (LOG_KEY, LOG_KEYS):
         return read_inside(archive, address, MOST_NOTE_BYTES)
     return read_tile(archive, address)

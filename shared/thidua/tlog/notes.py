@@ -109,11 +109,25 @@ class NoteKey(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class NoteSigner:
-    """A private Ed25519 key for signing notes, with the name that appears in its signature lines."""
+    """
+    A private Ed25519 key for signing notes, with the name that appears in its signature lines.
+
+    ``former`` holds a log's earlier keys, oldest first. They go on signing for those who trust only them.
+    """
 
     name: str
     key: SigningKey
     kind: int = LOG
+    former: tuple[SigningKey, ...] = ()
+
+    @property
+    def _each(self) -> tuple[NoteSigner, ...]:
+        """One signer for each key. The oldest comes first, because clients tell logs apart by the first signature."""
+        return tuple(NoteSigner(self.name, key, self.kind) for key in (*self.former, self.key))
+
+    def _note(self, text: str) -> str:
+        """Return *text* as a note that every key has signed."""
+        return f"{text}\n{''.join(signer.line(text) for signer in self._each)}"
 
     @property
     def public(self) -> NoteKey:

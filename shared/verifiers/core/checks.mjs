@@ -12,6 +12,7 @@ import { CheckFailure, TruncatedError, UnreadableError } from "./errors.mjs";
 import { Log, parseEntry } from "./log.mjs";
 import { isNoteSignedBy } from "./notes.mjs";
 import { checkPapers } from "./papers.mjs";
+import { findNewerKey } from "./policy.mjs";
 import { parseReceiptFiles, ReceiptReview, unusedFileCaveat } from "./receipts.mjs";
 import { OperatorReview } from "./review.mjs";
 import { SeenReview } from "./seen.mjs";
@@ -192,6 +193,8 @@ export async function verifyArchive({ archive, loadPolicy, receipts = [], unused
   await verdicts.attempt(["V03"], async () => {
     policy = await loadPolicy();
     head = await readCheckpoint(archive, "checkpoint", "V03");
+    const newer = await findNewerKey(archive, policy.log);
+    if (newer) caveats.add(newer);
     if (head.origin !== policy.log.name || !(await isNoteSignedBy(head, policy.log, "V03"))) throw new CheckFailure("V03", `not signed by ${policy.log.name}`);
   });
   if (head) {

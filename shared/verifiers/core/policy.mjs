@@ -2,12 +2,13 @@
 
 import { readBundle, readCheckpoint, WIDTH } from "./archive.mjs";
 import { fromText, toHex, toText } from "./bytes.mjs";
-import { CheckFailure } from "./errors.mjs";
+import { CheckFailure, UnreadableError } from "./errors.mjs";
 import { parseJws } from "./jws.mjs";
 import { MAX_NOTE_BYTES, parseNoteKey } from "./notes.mjs";
 import { sha256 } from "./platform.mjs";
 
 export const LOG_KEY = "log-key";
+const LOG_KEYS = "log-keys";
 const FINGERPRINT_DIGITS = 24;
 const emptyPolicy = () => ({ witnesses: new Map(), groups: new Map(), quorum: "none", log: null, root: null });
 
@@ -40,8 +41,43 @@ export async function readClaimedPolicy(archive) {
   }
 }
 
-async function withCheckDigits(digits) {
-  const check = toHex(await sha256(fromText(digits))).slice(0, 4).toUpperCase();
+// Return the checkpoint keys that an archive lists, oldest first. Nobody signs the list, so what is invalid is skipped.
+async function readLogKeys(archive) {
+  const keys = [];
+  const skip = (error) => {
+    if (!(error instanceof CheckFailure || error instanceof UnreadableError)) throw error;
+  };
+  let text = "";
+  try {
+    if (archive.has(LOG_KEYS)) text = toText(await archive.read(LOG_KEYS, MAX_NOTE_BYTES, "V03"));
+  } catch (error) {
+    skip(error);
+  }
+  for (const vkey of text.split(/\s+/)) await parseNoteKey(vkey).then((key) => keys.push(key), skip);
+  return keys;
+}
+
+// Return the policy with the log key, its own or one that the archive lists, that has the fingerprint, or null.
+export async function findPolicy(archive, claimed, fingerprint) {
+  for (const log of [claimed.log, ...(await readLogKeys(archive))]) {
+    if (await hasFingerprint({ ...claimed, log }, fingerprint)) return { ...claimed, log };
+  }
+  return null;
+}
+
+// Return a warning if the archive lists a key after the trusted one. A fingerprint from the archive would prove nothing.
+export async function findNewerKey(archive, trusted) {
+  if (!(await readLogKeys(archive)).slice(0, -1).some(({ vkey }) => vkey === trusted.vkey)) return null;
+  return {
+    kind: "newer-fingerprint",
+    check: "V03",
+    vi: "Sổ nêu một mã nhận dạng mới hơn; mã cũ không loại được bản do người giữ khóa cũ lập. Đề nghị xin biên bản mới từ cơ quan chủ trì, không lấy mã từ trang web, rồi kiểm tra lại.",
+    en: "the log names a newer key fingerprint, and yours cannot rule out a copy by a holder of the old keys. Get the new one from the authority, never from the site, and verify again",
+  };
+}
+
+async function withCheckDigits(digits, length = 4) {
+  const check = toHex(await sha256(fromText(digits))).slice(0, length).toUpperCase();
   return (digits + check).match(/.{4}/g).join("-");
 }
 
@@ -50,10 +86,13 @@ export async function keyFingerprint({ log, root }) {
   return withCheckDigits(toHex(hash).slice(0, FINGERPRINT_DIGITS).toUpperCase());
 }
 
+// The fingerprint of a replaced key has an eighth group, which holds only further check digits.
+export const hasFingerprint = async (policy, fingerprint) => fingerprint.startsWith(await keyFingerprint(policy));
+
 // Return a typed fingerprint in its printed form, or null if it is mistyped.
 export async function parseKeyFingerprint(text) {
   const digits = text.toUpperCase().replace(/[\s.–-]/g, "").replaceAll("O", "0").replace(/[IL]/g, "1");
-  if (!/^[0-9A-F]{28}$/.test(digits)) return null;
-  const printed = await withCheckDigits(digits.slice(0, FINGERPRINT_DIGITS));
+  if (!/^[0-9A-F]{28}([0-9A-F]{4})?$/.test(digits)) return null;
+  const printed = await withCheckDigits(digits.slice(0, FINGERPRINT_DIGITS), digits.length - FINGERPRINT_DIGITS);
   return printed.replaceAll("-", "") === digits ? printed : null;
 }

@@ -49,6 +49,8 @@ export class OperatorReview {
   reviewArrival({ position, rxMs, refused, event, kid }) {
     // A restore is dated before the events that were pending in the backup, and meets no deadline.
     if (!refused && event.type.startsWith("thidua.units.log-restored.")) return;
+    // So is the registration of the key that such events wait for.
+    if (!refused && event.type.startsWith("thidua.units.key-registered.") && event.data.owner === "/services/units") return;
     const signedMs = signedTime(event);
     if (signedMs - rxMs <= CLOCK_TOLERANCE_MS) return;
     const caveat = { check: "V10", position, subject: event.subject };
@@ -101,7 +103,14 @@ export class OperatorReview {
     return this.rootKids.has(kid) ? this.isHandover(event) : event.source === owner && !this.addedKeys.has(kid);
   }
 
+  // Return whether the name marks the key as one that stands in for the root key, such as BVHTTDL/root-2.
+  isStandIn(kid, owner) {
+    const [first] = this.rootKids;
+    return owner === this.log.root.source && kid.startsWith(first) && /^-[0-9]+$/.test(kid.slice(first.length));
+  }
+
   addKey(position, kid, owner, isByOwner) {
+    if (this.isStandIn(kid, owner)) this.rootKids.add(kid);
     // A revoked key counts too: whoever can add a key can revoke the old one first.
     if (this.ownersWithKey.has(owner) && !isByOwner) this.addedKeys.set(kid, { position, owner, events: 0 });
     if (!owner.startsWith("/services/")) this.ownersWithKey.add(owner);
@@ -134,7 +143,7 @@ export class OperatorReview {
         if (!data.pending) this.addKey(position, data.kid, event.source, !this.invitationsByOthers.has(data.invitation));
         break;
       case "key-rotated":
-        if (this.rootKids.has(data.kid)) this.rootKids.add(data.new_kid);
+        if (this.rootKids.has(data.kid) || this.isStandIn(data.new_kid, event.source)) this.rootKids.add(data.new_kid);
         if (this.addedKeys.has(data.kid)) this.addedKeys.set(data.new_kid, { position, owner: event.source, events: 0 });
         break;
       case "log-restored":

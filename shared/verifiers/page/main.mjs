@@ -4,7 +4,7 @@ import { decodeTextFile, toText } from "../core/bytes.mjs";
 import { verifyArchive } from "../core/checks.mjs";
 import { CheckFailure, UnreadableError } from "../core/errors.mjs";
 import { parsePaperCodes } from "../core/papers.mjs";
-import { keyFingerprint, LOG_KEY, parseKeyFingerprint, parsePolicy, readClaimedPolicy } from "../core/policy.mjs";
+import { findPolicy, hasFingerprint, LOG_KEY, parseKeyFingerprint, parsePolicy, readClaimedPolicy } from "../core/policy.mjs";
 import { parseReceiptFiles } from "../core/receipts.mjs";
 import { element, renderOtherKeysReport, renderReport } from "./report.mjs";
 import { InputError, openFolder, openZip, readSlice } from "./sources.mjs";
@@ -82,7 +82,7 @@ async function buildReport() {
   const [source, given] = ["archive", "policy"].map((wanted) => chosen.find(({ kind }) => kind === wanted));
   if (!source) throw new InputError("Chưa có kho lưu. Hãy chọn tệp ZIP ở bước 1.");
   const fingerprint = await parseKeyFingerprint(byId("fingerprint").value);
-  if (!fingerprint) throw new InputError("Mã nhận dạng sổ còn thiếu hoặc bị gõ sai. Hãy chép lại đủ 7 nhóm, mỗi nhóm 4 ký tự, từ biên bản lập sổ.");
+  if (!fingerprint) throw new InputError("Mã nhận dạng sổ còn thiếu hoặc bị gõ sai. Hãy chép lại đủ 7 nhóm (8 nhóm nếu sổ đã thay khóa), mỗi nhóm 4 ký tự, từ biên bản.");
   const receipts = chosen.filter(({ kind }) => kind === "receipts");
   const papers = chosen.filter(({ kind }) => kind === "paper");
   const pasted = byId("papers").value.trim();
@@ -91,8 +91,8 @@ async function buildReport() {
   byId("status").textContent = "Đang kiểm tra…";
   let loadPolicy;
   try {
-    const policy = given?.policy ?? (await loadClaimedPolicy(source.archive));
-    if ((await keyFingerprint(policy)) !== fingerprint) return renderOtherKeysReport(input, Date.now());
+    const policy = given?.policy ?? (await findPolicy(source.archive, await loadClaimedPolicy(source.archive), fingerprint));
+    if (!policy || !(await hasFingerprint(policy, fingerprint))) return renderOtherKeysReport(input, Date.now());
     loadPolicy = () => policy;
   } catch (error) {
     if (!(error instanceof CheckFailure || error instanceof UnreadableError)) throw error;
