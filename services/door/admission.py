@@ -218,8 +218,9 @@ def _authorize_event(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Aut
 
 
 def _check_revocable(data: object, event_hash: str) -> None:
-    """Reject the revocation of a deciding service's first key, which judge versions 1 to 4 would record."""
-    if isinstance(data, dict) and (kid := data.get("kid")) in _SERVICE_KIDS:
+    """Reject the revocation of a deciding service's key. The judge refuses only that of a first key, and only from version 5."""
+    kid = data.get("kid") if isinstance(data, dict) else None
+    if isinstance(kid, str) and kid.partition("-")[0] in _SERVICE_KIDS:
         facts: dict[str, object] = {
             "state": Phrase.IRREPLACEABLE_KEY(kid),
             "needed": Phrase.REPLACEABLE_KEY,

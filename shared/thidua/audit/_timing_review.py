@@ -29,6 +29,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.envelope import subject_fits
 from thidua.deciding import Recorded
+from thidua.deciding._service_keys import registers_service_key
 from thidua.deciding.arrivals import AHEAD_MS
 from thidua.deciding.log_index import judged_by
 from thidua.deciding.registry import regulation_in_force
@@ -71,6 +72,11 @@ class _DueEvent(NamedTuple):
     subject: str
     name: str
     ballot: str | None
+
+
+def _goes_ahead_of_pending_events(event: Event) -> bool:
+    """Return whether the event is dated before those that waited for it. Neither kind meets a deadline."""
+    return isinstance(event.data, u.LogRestored) or registers_service_key(event.data, "units")
 
 
 class TimingReview:
@@ -119,8 +125,7 @@ class TimingReview:
             abs(event.time.timestamp() * 1000 - rx_ms) > CLOCK_TOLERANCE_MS
             # A sandbox lets the publisher choose the arrival time.
             and not self._sandbox
-            # A restore is dated before the events that were pending in the backup, and meets no deadline.
-            and not (entry.is_recorded and isinstance(event.data, u.LogRestored))
+            and not (entry.is_recorded and _goes_ahead_of_pending_events(event))
         ):
             self._review_arrival_time(entry, event)
         self._peak_ms = max(self._peak_ms, rx_ms)

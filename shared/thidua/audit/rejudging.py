@@ -218,9 +218,13 @@ class Rejudging:
 
         Such an event is missing if the log was cut off in the middle of an append.
         """
+        return self._missing(None)
+
+    def _missing(self, kid: str | None) -> Missing | None:
+        """Return the missing event as the next one of the key *kid*, or else of the service's first key."""
         for service, pending in self._pending.items():
             if pending.events:
-                head = self.authentic.head(service, service_key_id(service))
+                head = self.authentic.head(service, kid or service_key_id(service))
                 rx_ms = pending.rx_ms
                 if self.origin.startswith("sandbox/"):
                     # The event's subject has its own clock, which can be ahead of the cause's.

@@ -15,7 +15,12 @@ from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, as_event, read_envelope
 from thidua.deciding._rule_versions import SECRET_VALUES_NEVER_STORED_SINCE
-from thidua.deciding._service_keys import ServiceKeyRevokedError, is_revoked
+from thidua.deciding._service_keys import (
+    ServiceKeyRevokedError,
+    ServiceKeyUnregisteredError,
+    find_service_kid,
+    is_revoked,
+)
 from thidua.deciding.derived_events import OwnIdUsedError, Voice, derived_id, derived_payload
 from thidua.deciding.judge import DerivedEvent, Refused
 from thidua.deciding.log_control import LOG_CONTROL_EVENTS, check_log_control_event
@@ -104,6 +109,7 @@ class DecidedBatch(Generic[S]):
     links: dict[str, list[str]] = field(default_factory=dict)
     ids: set[str] = field(default_factory=set)
     unused_ids: list[str] = field(default_factory=list)
+    _is_trial: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,7 +122,7 @@ class Signer:
 
     @property
     def kid(self) -> str:
-        """The id of the service's signing key."""
+        """The id of the service's first signing key. The registry has the id of a later one."""
         return service_key_id(self.service)
 
 
@@ -157,6 +163,7 @@ class BatchDecider(Generic[S]):
         self.state = knowledge
         self.signer = signer
         self.judge = self.state.fold.judge
+        self._spki = signer.key.verifying_key.spki
         self._earliest_ms: Callable[[str], int] = lambda _subject: 0
         """The earliest time that the log allows in a subject. In a sandbox it can be after an event's cause."""
 
@@ -198,7 +205,9 @@ class BatchDecider(Generic[S]):
         if parsed is None:
             return
         links = {kid: list(hashes) for kid, hashes in batch.links.items()}
-        trial: DecidedBatch[S] = DecidedBatch(batch.fold.branch(), links=links, ids=set(batch.ids))
+        trial: DecidedBatch[S] = DecidedBatch(
+            batch.fold.branch(), links=links, ids=set(batch.ids), _is_trial=True
+        )
         self._decide_on_event(trial, read)
         by = self._service_and_version_label(batch)
         result: dict[str, object] = {"hash": parsed.hash, "by": by, "rx": format_ms(item.rx_ms)}
@@ -415,6 +424,23 @@ class BatchDecider(Generic[S]):
         msg = f"{self._service_and_version_label(batch)} still owes events for {subject} after {DUE_ROUNDS} rounds"
         raise RuntimeError(msg)
 
+    def _find_kid(self, fold: Folded[S]) -> str | None:
+        """Return the name of the service's key, or ``None`` if it is not registered yet."""
+        keys = fold.registry(fold.root_authority).keys
+        return find_service_kid(keys, self.signer.service, self._spki)
+
+    def _require_kid(self, batch: DecidedBatch[S]) -> str:
+        """Return the name under which the service signs. Raise if the archive would reject its signature."""
+        kid = self._find_kid(batch.fold)
+        if kid is None:
+            # Nothing that a dry run signs is kept, so it need not wait.
+            if batch._is_trial:
+                return self.signer.kid
+            raise ServiceKeyUnregisteredError(self.signer.service)
+        if is_revoked(batch.fold.registry(batch.fold.root_authority).keys.get(kid)):
+            raise ServiceKeyRevokedError(kid)
+        return kid
+
     def _record_derived_events(
         self,
         batch: DecidedBatch[S],
@@ -422,16 +448,15 @@ class BatchDecider(Generic[S]):
         rx: datetime,
         judged_hash: str,
     ) -> None:
-        if is_revoked(batch.fold.registry(batch.fold.root_authority).keys.get(self.signer.kid)):
-            raise ServiceKeyRevokedError(self.signer.kid)
+        kid = self._require_kid(batch)
         for ordinal, derived in enumerate(derived_events):
             rx_ms = max(to_ms(rx), self._earliest_ms(derived.subject))
             cause = derived.cause or judged_hash
-            head = ChainHead(*self._chain_head(batch, self.signer.kid))
+            head = ChainHead(*self._chain_head(batch, kid))
             payload = derived_payload(
                 self.signer, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=head
             )
-            jws = sign(payload, self.signer.key, self.signer.kid).encode()
+            jws = sign(payload, self.signer.key, kid).encode()
             event = open_jws(parse_jws(jws), datetime_from_ms(rx_ms)).event
             used_id = id_key(event.source, event.id)
             if used_id in self.state.ids or used_id in batch.ids:

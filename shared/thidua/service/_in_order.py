@@ -19,6 +19,7 @@ from faststream.redis import RedisRouter
 from faststream.redis.message import FAKE_CONSUMER, RedisBatchStreamMessage
 from redis.exceptions import RedisError
 
+from thidua.deciding._service_keys import ServiceKeyUnregisteredError
 from thidua.errors import RetryError, StopError
 from thidua.log.names import parse_stream_id
 from thidua.service.logs import in_trace
@@ -37,6 +38,7 @@ RawEntry = tuple[str, dict[bytes, bytes]]
 POLL_MS = 4000
 """How long a read waits for entries. Redis answers as soon as one arrives, so this delays nothing."""
 BACK_OFF = (0.05, 0.2, 0.5, 1.0, 2.0)
+REGISTRATION_POLL_SECONDS: Final = 0.5
 SEVERAL = 8
 """The batch size that suggests that more entries are about to arrive."""
 TRACEPARENT = b"traceparent"
@@ -170,6 +172,10 @@ class InOrderMiddleware(BaseMiddleware):
                     reason=str(error),
                     remedy=error.diagnostics(),
                 )
+            except ServiceKeyUnregisteredError:
+                # This is no failure: the process must stay ready, so that the site can take the registration.
+                await asyncio.sleep(REGISTRATION_POLL_SECONDS)
+                reader.rewind()
             except (RetryError, RedisError, OSError) as error:
                 await self._retry(error)
             except Exception as error:

@@ -228,6 +228,10 @@ def service_app(
     progress._wake_with(inbox, entries)
     clock = BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS)
     metrics.tasks.add(handlers._timers, progress.task, clock)
+    unregistered = metrics.gauge(
+        "key_unregistered", "1 while the service's key awaits registration"
+    )
+    unregistered.set_function(loop._awaits_registration)
     if committing is not None:
         gauge = metrics.gauge("commit_point_up", "1 while entries can be committed to the bucket")
         gauge.set_function(lambda: committing.fault is None)

@@ -28,7 +28,7 @@ from thidua.clock import to_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding._sandbox_time import LAST_ARRIVAL_MS
-from thidua.deciding._service_keys import ServiceKeyRevokedError
+from thidua.deciding._service_keys import ServiceKeyRevokedError, ServiceKeyUnregisteredError
 from thidua.deciding.batch import (
     BatchDecider,
     DecidedBatch,
@@ -54,6 +54,7 @@ from thidua.log import (
     Shrunk,
     UnloggedAnswer,
 )
+from thidua.log._stray_entries import require_issued
 from thidua.log.entry import arrival_of, read_entry
 from thidua.log.names import parse_stream_id
 from thidua.log.redis_log import RedisLog
@@ -62,6 +63,7 @@ from thidua.refusals.fact_steps import Phrase
 from thidua.service._arrival_order import ArrivalOrder
 from thidua.service._committing_log import CommittingLog
 from thidua.service._event_lines import DecisionLines
+from thidua.service._key_registration import date_back, find_registrations
 from thidua.service.metrics import DecidingMetrics
 from thidua.service.recall import HistoryLoader, _retry_if_archive_unreachable
 from thidua.service.tracing import BatchSpans
@@ -127,6 +129,7 @@ class DecisionLoop(Generic[S]):
         self._subjects_to_check: set[str] = set()
         self._deadlines: dict[str, int] = {}
         self._woken: dict[str, int] = {}
+        self._answered_ahead: set[str] = set()
         self.deadlines_queued_through = 0
 
     @property
@@ -202,7 +205,8 @@ class DecisionLoop(Generic[S]):
 
         *traces* holds each entry's tracing context by entry id and does not affect decisions. Return once all
         entries have been consumed by this or another replica. Raise ``GateClosedError`` if the log is closed,
-        and ``LogShrunkError`` if it is shorter than what was already read.
+        and ``LogShrunkError`` if it is shorter than what was already read. Raise ``RetryError`` at an entry that
+        needs the signature of a key that is not registered yet.
         """
         size = BATCH
         consumed = parse_stream_id(self.offset)
@@ -220,7 +224,13 @@ class DecisionLoop(Generic[S]):
                 else:
                     if not is_current or self._is_committing:
                         await self.catch_up()
-                    chunk, answer = await self._decide_and_append(chunk, ready, waiting, traces)
+                    try:
+                        chunk, answer = await self._decide_and_append(chunk, ready, waiting, traces)
+                    except ServiceKeyUnregisteredError:
+                        if not await self._register_own_key(ready[0], waiting):
+                            raise
+                        answer = None
+                        continue
             match answer:
                 case Appended():
                     self.offset = chunk[-1].item.id
@@ -242,6 +252,52 @@ class DecisionLoop(Generic[S]):
                     raise GateClosedError(reason)
                 case Shrunk(tail=tail):
                     raise LogShrunkError(self.position, tail)
+
+    def _awaits_registration(self) -> bool:
+        """Return whether the service's key is a new one that the authority has yet to register."""
+        return self.decider._find_kid(self.state.fold) is None
+
+    async def _register_own_key(self, blocked: ReadItem, waiting: Sequence[InboxItem]) -> bool:
+        """
+        Decide on a registration of the service's key ahead of the *blocked* item, and return whether anything was appended.
+
+        The registration gets that item's arrival time, so that the waiting events keep theirs. The inbox's offset
+        stays. When it reaches the registration, the key's chain shows that it has been decided.
+        """
+        if isinstance(self.log, RedisLog):
+            inbox = await self.log.client.xrange(self.log.names.inbox(self.judge.service))
+            stored = (
+                inbox_item(name.decode(), fields) for name, fields in inbox if b"rx" in fields
+            )
+            first = parse_stream_id(blocked.item.id)
+            waiting = [item for item in stored if parse_stream_id(item.id) >= first]
+        for chain in find_registrations(waiting, self.judge.service):
+            if isinstance(self.log, RedisLog):
+                await require_issued(self.log, self.judge.service, [read.item.id for read in chain])
+            for read in chain:
+                batch = await self._decide_ahead(date_back(read, blocked.item.rx_ms))
+                if batch.entries or any(map(self._is_new_answer, batch.answers)):
+                    request = self._build_append_request(batch, self.offset, {})
+                    answer = await self._append_batch(request, [], ())
+                    if not isinstance(answer, Appended):
+                        if isinstance(answer, IdUsed):
+                            self.state.ids.add(answer.id_key)
+                        return False
+                    await self._apply_appended_batch(batch, answer.first)
+                    self._answered_ahead.update(one.hash for one in batch.answers)
+                    return True
+        return False
+
+    def _is_new_answer(self, answer: UnloggedResponse) -> bool:
+        return answer.hash not in self._answered_ahead
+
+    async def _decide_ahead(self, read: ReadItem) -> DecidedBatch[S]:
+        """Decide on an item that a registration follows in its key's chain. If it needs that very key, its sender is told so."""
+        try:
+            return (await self._decide([read]))[1]
+        except ServiceKeyUnregisteredError:
+            state = Phrase.KEY_WITH_STATUS(self.decider.signer.kid, "rotated")
+            return self.decider._turn_away(read, state_fault(state, Phrase.ACTIVE))
 
     def _turn(self) -> AbstractAsyncContextManager[Fenced | None]:
         """Return the context in which to decide a batch. With a commit point, judges take turns, because a conflict would be costly."""
@@ -310,11 +366,15 @@ class DecisionLoop(Generic[S]):
         try:
             with self.metrics.judge.time():
                 batch = await self.with_cycles_loaded(partial(self.decider.decide, chunk))
-        except ServiceKeyRevokedError:
+        except ServiceKeyUnregisteredError:
+            if len(chunk) > 1:
+                return await self._decide(chunk[:1])
+            raise
+        except ServiceKeyRevokedError as error:
             if len(chunk) > 1:
                 return await self._decide(chunk[:1])
             log.error("service_key_revoked", service=self.judge.service)  # noqa: TRY400 - no bug to trace
-            state = Phrase.KEY_WITH_STATUS(self.decider.signer.kid, "revoked")
+            state = Phrase.KEY_WITH_STATUS(str(error), "revoked")
             return chunk, self.decider._turn_away(chunk[0], state_fault(state, Phrase.ACTIVE))
         if arrivals is None or len(chunk) == 1 or arrivals.allows(e.new.raw for e in batch.entries):
             return chunk, batch
@@ -388,7 +448,10 @@ class DecisionLoop(Generic[S]):
             ):
                 deadline_ms = self._deadlines.get(subject)
                 past = deadline_ms if deadline_ms is not None and deadline_ms <= now_ms else 0
-                if await self.log.wake(self.judge.service, subject, past, sandbox=self.sandbox):
+                # A wake-up that the service cannot sign for would hold up the events behind it.
+                if not self._awaits_registration() and await self.log.wake(
+                    self.judge.service, subject, past, sandbox=self.sandbox
+                ):
                     self._woken[subject] = head
                 else:
                     waiting.add(subject)
