@@ -8,9 +8,11 @@ from typing import Annotated
 
 from pydantic import Field, SecretStr
 
+from services.archive.signer import parse_checkpoint_signer
+from services.archive.store import PUBLIC
 from services.reporting.settings import ArchiveReaderSettings
 from thidua.errors import SettingsError
-from thidua.signing import SigningKey
+from thidua.tlog._log_keys import read_log_keys
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, read_policy
@@ -53,8 +55,7 @@ class ReportingSettings(ArchiveReaderSettings):
 
     def load_checkpoint_signer(self) -> NoteSigner:
         """Return the signer of the log's checkpoints."""
-        key = SigningKey.from_pem(self.signing_key.get_secret_value().encode())
-        return NoteSigner(self.origin, key)
+        return parse_checkpoint_signer(self.origin, self.signing_key.get_secret_value().encode())
 
     def load_witness_policy(self) -> Policy | None:
         """
@@ -72,9 +73,10 @@ class ReportingSettings(ArchiveReaderSettings):
         except (OSError, ValueError, ArchiveFaultError) as error:
             raise SettingsError("THIDUA_WITNESSES", str(error)) from None
         log_key = self.load_checkpoint_signer().public
-        if parsed.log != log_key:
+        # The file may have been written before the key was replaced.
+        if parsed.log not in (log_key, *read_log_keys(self.archive_dir / PUBLIC)):
             raise SettingsError("THIDUA_WITNESSES", f"expected: log {log_key.vkey}")
-        return parsed
+        return replace(parsed, log=log_key)
 
     def self_verification_policy(self, policy: Policy | None) -> Policy:
         """Return the trust policy that the archive verifies itself against: *policy*, or else one with only the log's key."""

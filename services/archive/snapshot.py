@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 from thidua.tlog._key_fingerprint import LOG_KEY
+from thidua.tlog._log_keys import LOG_KEYS
 from thidua.tlog.addresses import read_address
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
@@ -36,12 +37,11 @@ def archive_paths(public: Path, size: int, *, superseded: bool = True) -> Iterat
     """
     Yield the paths of the archive files that cover the first *size* log entries.
 
-    They are the key file, the Merkle tree files (tiles), the earlier checkpoints and the read models' hashes.
+    They are the key files, the Merkle tree files (tiles), the earlier checkpoints and the read models' hashes.
     With *superseded*, older versions of incomplete tiles are included. They keep their URLs working after a
     restore, but an audit does not need them.
     """
-    if (public / LOG_KEY).exists():
-        yield LOG_KEY
+    yield from (name for name in (LOG_KEY, LOG_KEYS) if (public / name).exists())
     level = 0
     while count := size >> (LEVEL_BITS * level):
         yield from _tile_paths(public, partial(tile_path, level), count, superseded=superseded)

@@ -31,6 +31,7 @@ from thidua.tlog._key_fingerprint import (
     read_claimed_policy,
     write_log_key,
 )
+from thidua.tlog._log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import EMPTY_ROOT
 from thidua.tlog.notes import (
@@ -106,11 +107,13 @@ class SealedLog:
         return (self.folder / _PEERS_FILE).exists()
 
     def key_fingerprint(self) -> str | None:
-        """Return the fingerprint of the archive's keys, or ``None`` if they cannot be read yet."""
+        """Return the fingerprint of the archive's newest keys, or ``None`` if they cannot be read yet."""
         try:
-            return key_fingerprint(read_claimed_policy(self.public))
+            policy = read_claimed_policy(self.public)
         except ThiduaError:
             return None
+        log_keys = read_log_keys(self.public) or (policy.log,)
+        return key_fingerprint(replace(policy, log=log_keys[-1]), log_keys)
 
     def checkpoint(self) -> Checkpoint | None:
         """Return the latest checkpoint (the log's signed size and root hash), or ``None`` if nothing is archived yet."""
@@ -317,15 +320,18 @@ class Archive(SealedLog):
         root = writer.write()
         self._publish_log_key()
         checkpoint = unsigned(self.signer.name, writer.size, root)
-        raw = checkpoint.signed(self.signer.line(checkpoint.text)).note.encode()
+        raw = self.signer._note(checkpoint.text).encode()
         write_whole(self.public / kept_path(writer.size), raw)
         write_whole(self.public / CHECKPOINT, raw)
         self._status = ArchiveHead(writer.size, root)
 
     def _publish_log_key(self) -> None:
         """Store the checkpoint key in the archive, so that an auditor needs only its fingerprint."""
+        keys = [signer.public for signer in self.signer._each]
         if not (self.public / LOG_KEY).exists():
-            write_whole(self.public / LOG_KEY, write_log_key(self.signer.public))
+            write_whole(self.public / LOG_KEY, write_log_key(keys[0]))
+        if self.signer.former and not (self.public / LOG_KEYS).exists():
+            write_whole(self.public / LOG_KEYS, write_log_keys(keys))
 
     def _load_from_disk(self) -> None:
         # On a full disk this fails too, and the verifier must not go on from entries that were never archived.
@@ -336,6 +342,9 @@ class Archive(SealedLog):
             log_key = self.signer.public
             if checkpoint.origin != log_key.name or not checkpoint.signed_by(log_key)[0]:
                 raise ForeignArchiveError(log_key.vkey, checkpoint.origin)
+            # A former key has signed the checkpoint too, but must not continue the log alone.
+            if is_superseded(log_key, listed := read_log_keys(self.public)):
+                raise ForeignArchiveError(log_key.vkey, listed[-1].vkey)
             size = checkpoint.size
         writer = TileWriter(self.public, size)
         if checkpoint is not None and writer.root() != checkpoint.root:

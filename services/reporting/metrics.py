@@ -6,7 +6,10 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.reporting.projections.keys.keys import list_authority_key_changes
+from services.reporting.projections.keys.keys import (
+    list_authority_key_changes,
+    list_server_side_keys,
+)
 from services.reporting.projections.log.parked import parked
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.clock import parse_instant
@@ -33,6 +36,13 @@ class ReadModelMetrics(Figures):
             "kid",
             "change",
         )
+        self._signing_keys = self.gauge(
+            "signing_key",
+            "1 for each active key of an authority or a service",
+            "kid",
+            "owner",
+            "spki",
+        )
 
     def refresh_from_database(self, engine: Engine) -> None:
         """
@@ -46,6 +56,10 @@ class ReadModelMetrics(Figures):
                 self._parked.set(read.count(parked))
                 for *labels, time in list_authority_key_changes(read):
                     self._key_changes.labels(*labels).set(parse_instant(time).timestamp())
+                active = list(list_server_side_keys(read))
+            self._signing_keys.clear()
+            for key in active:
+                self._signing_keys.labels(*key).set(1)
         except (SQLAlchemyError, NoReadModelsError):
             self._database_up.set(0)
         else:

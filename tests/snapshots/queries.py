@@ -13,7 +13,10 @@ from services.reporting.projections.conference.conferences import cluster_report
 from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
 from services.reporting.projections.keys.invitations import find_invitations
-from services.reporting.projections.keys.keys import list_authority_key_changes
+from services.reporting.projections.keys.keys import (
+    list_authority_key_changes,
+    list_server_side_keys,
+)
 from services.reporting.projections.log import corrections, timeline
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.pledge.target_names import target_names
@@ -90,6 +93,7 @@ def _calls(log):
     yield records.find_recorders_for_unit, _SCHOOLS, "SA"
     yield timeline.log_position_at_time, datetime(2025, 3, 3, 8, tzinfo=LOCAL)
     yield (list_authority_key_changes,)
+    yield (list_server_side_keys,)
     yield (unit_codes,)
 
 

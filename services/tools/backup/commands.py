@@ -19,6 +19,7 @@ from services.door.evidence.settings import EvidenceStoreSettings
 from services.reporting.database import open_engine
 from services.reporting.database_url import parse_database_url
 from services.tools.backup.atomic_folder import INDEPENDENT, DiskUse, TargetExistsError
+from services.tools.backup.backup_trust import trust_backup
 from services.tools.backup.checking import VerifiedBackup, verify_backup
 from services.tools.backup.create import (
     LATER_ENTRIES_COMMITTED,
@@ -58,6 +59,7 @@ from thidua.clock import WallClock
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.stream_reader import new_client, wait_for_redis
+from thidua.tlog._log_keys import LOG_KEYS
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator
@@ -70,6 +72,10 @@ if TYPE_CHECKING:
 
 MIB = 1 << 20
 _TRIAL_REASON = "Kiểm tra bản sao lưu"
+_FORMER_KEY = both(
+    "chỉ có chữ ký của khóa cũ, người giữ khóa đó cũng có thể đã tạo ra bản này; khôi phục cần --accept-former-key",
+    "signed only by a former key, whose holder could have made it; a restore needs --accept-former-key",
+)
 _NOT_RECORDED = both(
     "Redis không ghi nhận bản sao lưu, sổ không tự cắt được.",
     "Redis did not record this backup, so the log will not be trimmed up to it.",
@@ -235,7 +241,9 @@ def backup(
             check_folders_separate(folder, keys)
         trust_policy = load_trust_policy(policy, home, settings.archive_dir)
         public_files = [
-            path for path in (home / RECORD, policy or home / POLICY_FILE) if path.exists()
+            path
+            for path in (home / RECORD, home / LOG_KEYS, policy or home / POLICY_FILE)
+            if path.exists()
         ]
         engine = settings.open_database()
         files = (*public_files, *(configuration or ()))
@@ -340,10 +348,10 @@ def _verify_backup(
 ) -> None:
     with nullcontext() if keys is None else open_keys_copy(keys) as plain:
         genesis_folder = home if plain is None else find_genesis_folder(plain)
-        trust_policy = load_trust_policy(policy, genesis_folder, folder)
+        trust = trust_backup(folder, genesis_folder, policy)
         try:
             with progress_bar(both("Kiểm tra", "verifying"), quiet=as_json) as progress:
-                checked = verify_backup(folder, trust_policy, progress=progress)
+                checked = verify_backup(folder, trust.backup_policy, progress=progress)
         except VERIFICATION_ERRORS:
             record_verification(folder, "fails", WallClock().now())
             raise
@@ -352,11 +360,11 @@ def _verify_backup(
         checked_keys = None
         # A backup can also be checked by somebody who has only the public keys.
         if plain is not None or os.access(home / "keys", os.R_OK):
-            checked_keys = check_keys(plain, home, checked.restoration, trust_policy)
-            now_ms = WallClock().now_ms()
-            checked_keys.add_final_entries(
-                checked.restoration, checked.beyond, _TRIAL_REASON, now_ms
-            )
+            checked_keys = check_keys(plain, home, checked.restoration, trust.log_keys)
+            if checked.restoration.can_complete_append(checked_keys.folder):
+                checked_keys.add_final_entries(
+                    checked.restoration, checked.beyond, _TRIAL_REASON, WallClock().now_ms()
+                )
     if checked_keys and keys and plain != keys:
         # Name the encrypted copy, because the plain one is gone.
         checked_keys = replace(checked_keys, folder=keys)
@@ -365,13 +373,17 @@ def _verify_backup(
         "folder": str(folder),
         "holds": True,
         **manifest.model_dump(exclude={"files"}),
+        "former_key": trust.is_former,
         "equal": checked.equal,
         "unlike": checked.unlike,
         "keys": checked_keys and str(checked_keys.folder),
         "missing_keys": checked_keys.missing if checked_keys else (),
         "key_warnings": checked_keys.warnings if checked_keys else (),
     }
-    show(document, _format_verification(folder, checked, signatures, checked_keys), as_json=as_json)
+    lines = list(_format_verification(folder, checked, signatures, checked_keys))
+    if trust.is_former:
+        lines.append(concat("  ! ", _FORMER_KEY))
+    show(document, lines, as_json=as_json)
 
 
 def _format_verification(

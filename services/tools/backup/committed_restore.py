@@ -10,7 +10,6 @@ from services.archive.store import PUBLIC
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import FileUsageRecord, store_upload
 from services.tools.backup.evidence_copy import EVIDENCE, evidence_recorded_as_stored
-from services.tools.backup.manifest import ARCHIVE
 from services.tools.backup.restore_files import PUBLIC_FILE_MODE, copy_tree
 from services.tools.operations.recovery.committed_log import read_committed_entries
 from thidua.log import read_entry
@@ -34,18 +33,17 @@ _ENTRIES_PER_WRITE: Final = 4 * WIDTH
 def archive_commit_point(
     commit_point: CommitPoint,
     restoration: LogToRestore,
-    backup: Path | None,
     folder: Path,
     signer: NoteSigner,
 ) -> None:
     """
     Verify the whole commit point, write it as an archive in *folder*, and make that the archive of *restoration*.
 
-    The archive continues that of the *backup*, if there is one, and so keeps its checkpoints and cosignatures.
+    The archive continues that of the backup, if there is one, and so keeps its checkpoints and cosignatures.
     """
     public, sealed = folder / PUBLIC, restoration.archived_entry_count
-    if backup is not None:
-        copy_tree(backup / ARCHIVE, public, PUBLIC_FILE_MODE)
+    if sealed:
+        copy_tree(restoration.files.folder, public, PUBLIC_FILE_MODE)
     writer = TileWriter(public, sealed)
     entries = read_committed_entries(commit_point, restoration, restoration.entries(0))
     unsealed = (raw for position, raw in entries if position > sealed)
@@ -55,11 +53,18 @@ def archive_commit_point(
         writer.write()
     if writer.size > sealed:
         checkpoint = unsigned(signer.name, writer.size, writer.root())
-        note = checkpoint.signed(signer.line(checkpoint.text)).note.encode()
-        write_whole(public / LOG_KEY, write_log_key(signer.public))
+        note = signer._note(checkpoint.text).encode()
+        write_whole(public / LOG_KEY, write_log_key(signer._each[0].public))
         write_whole(public / kept_path(writer.size), note)
         write_whole(public / CHECKPOINT, note)
     restoration.files, restoration.added = TileFolder(public, writer.size), []
+
+
+def add_commit_point(commit_point: CommitPoint, restoration: LogToRestore) -> None:
+    """Verify the whole commit point, and add its later entries to *restoration* unsealed, because no key can sign for them yet."""
+    known = restoration.kept.position
+    entries = read_committed_entries(commit_point, restoration, restoration.entries(0))
+    restoration.added += [raw for position, raw in entries if position > known]
 
 
 def without_logged_events(

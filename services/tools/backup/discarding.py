@@ -18,6 +18,7 @@ from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseU
 from services.tools.backup.destination import DISCARDED
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
+from services.tools.operations.health.retired_secrets import RETIRED_FILE
 from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.recovery.committed_log import configured_commit_point
 from services.tools.operations.recovery.restore_log import running_services
@@ -34,6 +35,7 @@ from thidua.log import Names, read_entry
 from thidua.log.redis_log import RedisLog
 from thidua.service._commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
+from thidua.tlog._log_keys import LOG_KEYS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -146,7 +148,7 @@ def discard(
             # A log that was initialised by mistake may have been pointed at the bucket of another.
             commit_point = configured if configured and _holds_log(configured, record) else None
             contents = asyncio.run(_discard_log(settings, record, commit_point, remove=yes))
-        discarded_folder = _move_keys_aside(home) if yes else None
+        discarded_folder = move_keys_aside(home) if yes else None
     document = {
         "origin": record.origin,
         **asdict(contents),
@@ -258,12 +260,12 @@ def _delete_stored_data(settings: BackupSettings) -> None:
                 path.unlink()
 
 
-def _move_keys_aside(home: Path) -> Path:
+def move_keys_aside(home: Path) -> Path:
     """Move the keys and then the log's initialisation record to ``discarded/``, so that a new log gets new keys."""
     now = WallClock().now().strftime("%Y%m%dT%H%M%SZ")
     discarded_folder = home / DISCARDED / now
     discarded_folder.mkdir(mode=0o700, parents=True)
-    for name in (KEYS, RECORD, POLICY_FILE):
+    for name in (KEYS, LOG_KEYS, RETIRED_FILE, RECORD, POLICY_FILE):
         if (home / name).exists():
             (home / name).rename(discarded_folder / name)
     return discarded_folder

@@ -7,15 +7,16 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.backup.manifest import check_files, read_keys_manifest
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
+from services.tools.operations.keys.checkpoint_key_file import load_current_signer
 from services.tools.operations.keys.door_key_files import DoorKeyFiles, public_key_in
 from services.tools.operations.recovery.restore_log import KeyMismatchError
+from services.tools.operations.suggestions import operator_command
 from services.units.domain import JUDGE as UNITS
 from thidua._language import both, concat
 from thidua.client.receipts import DOOR
 from thidua.contracts import SERVICES
+from thidua.deciding._service_keys import find_service_kid
 from thidua.deciding.log_index import service_key_id, service_source
-from thidua.signing import SigningKey
-from thidua.tlog.notes import NoteSigner
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -23,7 +24,8 @@ if TYPE_CHECKING:
 
     from services.tools.backup.redis_state import RedisSnapshot
     from services.tools.operations.recovery.restore_log import LogToRestore
-    from thidua.tlog.policy import Policy
+    from thidua.signing import SigningKey
+    from thidua.tlog.notes import NoteKey, NoteSigner
 
 _INACTIVE_DOOR_KEY: Final = both(
     "door.pem không có hiệu lực trong sổ này, cổng sẽ không ký biên nhận: sau khi khôi phục và khởi động, hãy chạy thidua log replace-door-key",
@@ -55,12 +57,13 @@ class DoorKeyMismatchError(KeyMismatchError):
 
 @dataclass(frozen=True, slots=True)
 class CheckedKeys:
-    """A key folder that belongs to the log. ``root`` is the root key, if it is there and may still sign."""
+    """A key folder that belongs to the log. ``root`` is the root key if it may still sign, and ``signer`` has the newest checkpoint key."""
 
     folder: Path
     root: SigningKey | None
     missing: tuple[str, ...]
     warnings: tuple[str, ...]
+    signer: NoteSigner | None
 
     def add_final_entries(
         self, restoration: LogToRestore, snapshot: RedisSnapshot, reason: str, now_ms: int
@@ -82,7 +85,7 @@ def find_genesis_folder(keys: Path) -> Path:
 
 
 def check_keys(
-    copy: Path | None, home: Path, restoration: LogToRestore, policy: Policy
+    copy: Path | None, home: Path, restoration: LogToRestore, log_keys: Sequence[NoteKey]
 ) -> CheckedKeys:
     """
     Check the private keys in a *copy* of the keys, or else those in *home*, against the log.
@@ -92,28 +95,39 @@ def check_keys(
     if copy is not None:
         check_files(copy, read_keys_manifest(copy).files)
     folder = (home if copy is None else find_genesis_folder(copy)) / "keys"
+    # A replacement may have made keys that this log has not registered yet.
+    may_be_new = len(log_keys) > 1
+    warnings = []
     for service in SERVICES:
-        path, known = (
-            folder / f"{service}.pem",
-            restoration.rejudging.authentic.key(service_key_id(service)),
-        )
-        if path.exists() and known and public_key_in(path) != known.spki:
-            raise KeyMismatchError(path, service_key_id(service))
-    path = folder / CHECKPOINT_KEY
-    if path.exists() and (
-        public_key_in(path) is None
-        or NoteSigner(policy.log.name, SigningKey.from_pem(path.read_bytes())).public != policy.log
-    ):
-        raise KeyMismatchError(path, policy.log.vkey)
-    warnings = [] if _check_door_key(DoorKeyFiles(folder), restoration) else [_INACTIVE_DOOR_KEY]
+        path = folder / f"{service}.pem"
+        spki = public_key_in(path)
+        if path.exists() and not find_service_kid(
+            restoration.registered_keys(), service, spki or ""
+        ):
+            if spki is None or not may_be_new:
+                raise KeyMismatchError(path, service_key_id(service))
+            warnings.append(_describe_unregistered(path))
+    signer = load_current_signer(folder, log_keys)
+    if not _check_door_key(DoorKeyFiles(folder), restoration, may_be_new=may_be_new):
+        warnings.append(_INACTIVE_DOOR_KEY)
     root = restoration.load_root_key(folder / "root.pem")
     if root is None and (folder / "root.pem").exists():
         warnings.append(_INACTIVE_ROOT_KEY)
     if root is not None and root.verifying_key.spki != public_key_in(folder / "root.pem"):
         warnings.append(_FORMER_ROOT_KEY)
-    names = (*(f"{service}.pem" for service in SIGNING_SERVICES), CHECKPOINT_KEY)
-    missing = tuple(name for name in names if not (folder / name).exists())
-    return CheckedKeys(folder, root, missing, tuple(warnings))
+    names = (f"{service}.pem" for service in SIGNING_SERVICES)
+    missing = [name for name in names if not (folder / name).exists()]
+    if signer is None:
+        missing.append(CHECKPOINT_KEY)
+    return CheckedKeys(folder, root, tuple(missing), tuple(warnings), signer)
+
+
+def _describe_unregistered(path: Path) -> str:
+    command = operator_command("log replace-keys")
+    return both(
+        f"{path.name} chưa được đăng ký trong sổ này: sau khi khôi phục, lệnh {command} in những gì cơ quan chủ trì cần ký",
+        f"{path.name} is not registered in this log: after the restore, {command} prints what the authority must sign",
+    )
 
 
 def format_key_findings(missing: Sequence[str], warnings: Sequence[str]) -> Iterator[str]:
@@ -122,7 +136,7 @@ def format_key_findings(missing: Sequence[str], warnings: Sequence[str]) -> Iter
     yield from (concat("  ! ", warning) for warning in warnings)
 
 
-def _check_door_key(files: DoorKeyFiles, restoration: LogToRestore) -> bool:
+def _check_door_key(files: DoorKeyFiles, restoration: LogToRestore, *, may_be_new: bool) -> bool:
     """
     Return false if the door's key belongs to the log but is not active in it; raise if it does not belong to it.
 
@@ -135,6 +149,7 @@ def _check_door_key(files: DoorKeyFiles, restoration: LogToRestore) -> bool:
     if not keys or not files.current.exists():
         return True
     spki = public_key_in(files.current)
-    if spki is None or {key.spki for key in keys}.isdisjoint([spki, *files.former_keys()]):
+    is_known = not {key.spki for key in keys}.isdisjoint([spki, *files.former_keys()])
+    if spki is None or not (is_known or may_be_new):
         raise DoorKeyMismatchError(files.current, service_key_id(DOOR))
     return any((key.spki, key.status) == (spki, "active") for key in keys)

@@ -11,6 +11,7 @@ import asyncio
 import sys
 from contextlib import ExitStack, redirect_stdout
 from dataclasses import asdict, dataclass
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Annotated, Any
@@ -18,7 +19,15 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from services.access.mode import LABELS, OPEN_UNDER_COMPOSE, Mode, ModeDecision, store_mode
+from services.archive.signer import check_stored_notes, countersign_archive
+from services.archive.store import PUBLIC
 from services.reporting.database import open_engine
+from services.tools.backup.backup_trust import (
+    BackupTrust,
+    load_first_policy,
+    trust_backup,
+    trust_commit_point,
+)
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.commands import (
     ArchiveDir,
@@ -28,13 +37,16 @@ from services.tools.backup.commands import (
     Target,
 )
 from services.tools.backup.committed_restore import (
+    add_commit_point,
     archive_commit_point,
     complete_evidence,
     without_logged_events,
 )
 from services.tools.backup.create import LATER_ENTRIES_COMMITTED
+from services.tools.backup.discarding import move_keys_aside
 from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.backup.evidence_copy import EVIDENCE
+from services.tools.backup.incomplete_append import undo_incomplete_append
 from services.tools.backup.key_checks import (
     CheckedKeys,
     check_keys,
@@ -48,9 +60,11 @@ from services.tools.backup.redis_state import (
     restore_snapshot,
 )
 from services.tools.backup.restore_files import (
+    PUBLIC_FILE_MODE,
     RestoreTarget,
     build_read_models,
     check_empty,
+    copy_tree,
     restore_archive,
     restore_evidence,
     restore_keys,
@@ -64,14 +78,18 @@ from services.tools.backup.witnesses import (
     check_no_entries_lost,
     query_witnesses,
 )
-from services.tools.operations.founding.new_log import CHECKPOINT_KEY
+from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
+from services.tools.operations.health.retired_secrets import TASK
+from services.tools.operations.keys.checkpoint_key_file import load_current_signer, store_log_keys
+from services.tools.operations.keys.log_key_trust import FormerKeyError
 from services.tools.operations.log.log_commands import (
     HOME,
+    Fingerprint,
     Home,
     PolicyFile,
     RedisUrl,
     exit_on_error,
-    load_trust_policy,
+    parse_fingerprint_option,
 )
 from services.tools.operations.recovery.committed_log import (
     configured_commit_point,
@@ -86,7 +104,9 @@ from services.tools.operations.recovery.restore_log import (
 )
 from services.tools.operations.recovery.restore_log import restore as write_log
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
+from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat, labelled
+from thidua._ownership import copy_owner
 from thidua.cli._help import command_help
 from thidua.cli._progress import progress_bar
 from thidua.cli.answers import AsJson, note, show
@@ -95,13 +115,13 @@ from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
-from thidua.signing import SigningKey
-from thidua.tlog.notes import NoteSigner
+from thidua.tlog.tiles import TileFolder
+from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from thidua.tlog.policy import Policy
+    from thidua.tlog.notes import NoteSigner
 
 Reason = Annotated[
     str,
@@ -119,6 +139,16 @@ AcceptLoss = Annotated[
         help=both(
             "Vẫn làm dù có thể còn các mục sau đó (theo nhân chứng, hoặc sau commit-point disable); các mục ấy sẽ mất hẳn.",
             "Continue even if later entries may exist (by the witnesses, or after commit-point disable); they are then lost permanently.",
+        ),
+    ),
+]
+AcceptFormerKey = Annotated[
+    bool,
+    typer.Option(
+        "--accept-former-key",
+        help=both(
+            "Chấp nhận bản sao lưu tạo trước khi thay khóa của sổ, dù người giữ khóa cũ cũng có thể đã tạo ra nó.",
+            "Accept a backup from before the log's key was replaced, although a holder of the former key could have made it.",
         ),
     ),
 ]
@@ -172,6 +202,8 @@ def restore(
         ),
     ] = True,
     accept_loss: AcceptLoss = False,
+    accept_former_key: AcceptFormerKey = False,
+    fingerprint: Fingerprint = None,
     access: Access = None,
     keys: KeysFolder = None,
     archive: ArchiveDir = None,
@@ -207,6 +239,8 @@ def restore(
             policy=policy,
             home=home,
             as_json=as_json,
+            accept_former_key=accept_former_key,
+            fingerprint=parse_fingerprint_option(fingerprint),
         )
 
 
@@ -222,6 +256,8 @@ def run_restore(
     policy: Path | None,
     home: Path,
     as_json: bool,
+    accept_former_key: bool = False,
+    fingerprint: str | None = None,
 ) -> None:
     """Restore an empty system from a *backup*, from the commit point, or from both, and print the result."""
     if backup is not None or accept_loss:
@@ -229,27 +265,31 @@ def run_restore(
     with ExitStack() as stack:
         keys = None if keys is None else stack.enter_context(open_keys_copy(keys))
         genesis_folder = home if keys is None else find_genesis_folder(keys)
-        trust_policy = load_trust_policy(policy, genesis_folder, backup or settings.archive_dir)
-        commit_point = stack.enter_context(configured_commit_point(trust_policy.log.name))
-        is_closed = commit_point is not None and commit_point.is_closed()
-        if is_closed and not accept_loss:
-            raise NotRestoredError(
-                "sổ đã thôi dùng điểm chốt này nên có thể còn các mục sau đó: hãy ghi địa chỉ kho hiện tại vào "
-                "secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), hoặc để trống tệp đó rồi khôi phục một bản sao lưu "
-                "tạo sau khi thôi dùng điểm chốt; không còn cả hai thì mới dùng --accept-loss",
-                "this commit point was closed, so later entries may exist: write the current one's URL into "
-                "secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), or empty that file and restore a backup "
-                "made after the commit point was disabled; use --accept-loss only if you have neither",
-            )
+        make_draft = partial(_temporary_folder, stack)
+        first, _ = load_first_policy(
+            backup or settings.archive_dir, genesis_folder, policy, fingerprint
+        )
+        commit_point = stack.enter_context(configured_commit_point(first.log.name))
+        if backup is None:
+            trust = trust_commit_point(first, genesis_folder, commit_point)
+        else:
+            trust = trust_backup(backup, genesis_folder, policy, fingerprint, commit_point)
+            if trust.is_former and not accept_former_key:
+                raise FormerKeyError(backup)
+        is_closed = _check_closed(commit_point, accept_loss=accept_loss)
         missing_evidence: tuple[str, ...] = ()
         newer_backup = None
         if backup is None:
             require_commit_point(commit_point)
-            restoration, snapshot = LogToRestore.empty(trust_policy), _NO_SNAPSHOT
+            restoration, snapshot = LogToRestore.empty(trust.policy), _NO_SNAPSHOT
         else:
             with progress_bar(both("Kiểm tra", "verifying"), quiet=as_json) as progress:
                 checked = verify_backup(
-                    backup, trust_policy, figures=verify, allow_noted_gaps=True, progress=progress
+                    backup,
+                    trust.backup_policy,
+                    figures=verify,
+                    allow_noted_gaps=True,
+                    progress=progress,
                 )
             missing_evidence = checked.missing_evidence
             restoration, snapshot = checked.restoration, checked.beyond
@@ -261,14 +301,22 @@ def run_restore(
                     "sổ này có điểm chốt giữ các mục sau bản sao lưu: hãy đặt THIDUA_COMMIT_POINT_URL; kho đã mất thì dùng --accept-loss",
                     "this log's later entries are in its commit point: set THIDUA_COMMIT_POINT_URL, or use --accept-loss if the bucket is lost",
                 )
+        # Keys without a genesis record belong to no log: Compose makes them for one that is yet to be set up.
+        own = home if trust.record is None else make_draft()
+        key_folder = (own if keys is None else genesis_folder) / "keys"
+        signer = load_current_signer(key_folder, trust.log_keys)
+        _countersign_if_former(restoration, trust, signer, make_draft())
         if commit_point is not None:
-            signer = _checkpoint_signer(genesis_folder / "keys", trust_policy)
-            commit_point.probe()
-            position, draft = restoration.kept.position, stack.enter_context(TemporaryDirectory())
-            archive_commit_point(commit_point, restoration, backup, Path(draft), signer)
+            position = restoration.kept.position
+            _read_commit_point(commit_point, restoration, signer, key_folder, make_draft())
             snapshot = without_logged_events(snapshot, restoration, position)
-        checked_keys = check_keys(keys, home, restoration, trust_policy)
-        if accept_loss and checked_keys.root is None:
+        checked_keys = check_keys(keys, own, restoration, trust.log_keys)
+        if not restoration.can_complete_append(key_folder):
+            restoration, snapshot = undo_incomplete_append(
+                restoration, snapshot, trust.backup_policy, make_draft()
+            )
+        # If the server's keys are lost, there is no root key to fetch, and the authority records the loss.
+        if accept_loss and checked_keys.root is None and signer is not None:
             raise NotRestoredError(
                 "chấp nhận mất thì phải ghi lý do vào sổ: cần khóa gốc root.pem còn hiệu lực",
                 "an accepted loss must be recorded in the log: root.pem is needed, and must be active",
@@ -283,7 +331,7 @@ def run_restore(
             commit_point,
             restoration,
             snapshot,
-            trust_policy,
+            trust,
             settings,
             home,
             keys,
@@ -304,7 +352,10 @@ def run_restore(
     document = {
         "folder": backup and str(backup),
         "commit_point": commit_point and str(commit_point.bucket.address),
-        "origin": trust_policy.log.name,
+        "origin": trust.policy.log.name,
+        "key_fingerprint": trust.fingerprint,
+        "former_key": trust.is_former,
+        "can_start": not checked_keys.missing,
         "verified": verify,
         "missing_keys": checked_keys.missing,
         "key_warnings": checked_keys.warnings,
@@ -317,14 +368,56 @@ def run_restore(
         note(newer_backup)
 
 
-def _checkpoint_signer(keys: Path, policy: Policy) -> NoteSigner:
-    path = keys / CHECKPOINT_KEY
-    if not path.exists():
+def _temporary_folder(stack: ExitStack) -> Path:
+    return Path(stack.enter_context(TemporaryDirectory()))
+
+
+def _check_closed(commit_point: CommitPoint | None, *, accept_loss: bool) -> bool:
+    """Return whether the log has left the commit point. Raise if it has, unless a loss is accepted."""
+    is_closed = commit_point is not None and commit_point.is_closed()
+    if is_closed and not accept_loss:
         raise NotRestoredError(
-            f"cần khóa {path} để niêm phong lại sổ; hãy nêu --keys",
-            f"the key {path} is needed to seal the log again; give --keys",
+            "sổ đã thôi dùng điểm chốt này nên có thể còn các mục sau đó: hãy ghi địa chỉ kho hiện tại vào "
+            "secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), hoặc để trống tệp đó rồi khôi phục một bản sao lưu "
+            "tạo sau khi thôi dùng điểm chốt; không còn cả hai thì mới dùng --accept-loss",
+            "this commit point was closed, so later entries may exist: write the current one's URL into "
+            "secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), or empty that file and restore a backup "
+            "made after the commit point was disabled; use --accept-loss only if you have neither",
         )
-    return NoteSigner(policy.log.name, SigningKey.from_pem(path.read_bytes()))
+    return is_closed
+
+
+def _countersign_if_former(
+    restoration: LogToRestore, trust: BackupTrust, signer: NoteSigner | None, folder: Path
+) -> None:
+    """Make the archive of *restoration* a copy in *folder* that the newer keys have signed too, as the witnesses require."""
+    if signer is None or not trust.is_former:
+        return
+    public = folder / PUBLIC
+    copy_tree(restoration.files.folder, public, PUBLIC_FILE_MODE)
+    check_stored_notes(public, trust.backup_key)
+    countersign_archive(public, signer, trust.log_keys)
+    restoration.files = TileFolder(public, restoration.files.size)
+
+
+def _read_commit_point(
+    commit_point: CommitPoint,
+    restoration: LogToRestore,
+    signer: NoteSigner | None,
+    keys: Path,
+    folder: Path,
+) -> None:
+    if signer is None and not restoration.archived_entry_count:
+        path = keys / CHECKPOINT_KEY
+        raise NotRestoredError(
+            f"cần khóa {path} để niêm phong lại sổ; hãy nêu --keys, hoặc khôi phục một bản sao lưu",
+            f"the key {path} is needed to seal the log again; give --keys, or restore a backup",
+        )
+    commit_point.probe()
+    if signer is None:
+        add_commit_point(commit_point, restoration)
+    else:
+        archive_commit_point(commit_point, restoration, folder, signer)
 
 
 @dataclass(frozen=True, slots=True)
@@ -333,7 +426,7 @@ class _RestorePlan:
     commit_point: CommitPoint | None
     restoration: LogToRestore
     snapshot: RedisSnapshot
-    policy: Policy
+    trust: BackupTrust
     settings: BackupSettings
     home: Path
     keys: Path | None
@@ -361,8 +454,7 @@ class _RestorePlan:
             )
             await check_empty(target)
             answers, is_confirmed = await self._check_witnesses()
-            if self.keys is not None:
-                restore_keys(self.keys, self.home)
+            self._write_keys()
             # Before the log is written, so that an interrupted restore cannot leave it open.
             store_mode(self.home, self.access)
             now_ms = WallClock().now_ms()
@@ -372,6 +464,7 @@ class _RestorePlan:
             result = self._write_files(target)
             await self._write_redis(log, now_ms)
             return {
+                "may_have_lost": may_have_lost,
                 "announced": may_have_lost and self.checked_keys.root is not None,
                 "position": self.restoration.kept.position,
                 "waiting": self.snapshot.pending_event_count,
@@ -382,12 +475,28 @@ class _RestorePlan:
             await client.aclose()
             engine.dispose()
 
+    def _write_keys(self) -> None:
+        """Write the private keys, and the public ones that the home folder lacks."""
+        trust = self.trust
+        if trust.record is not None:
+            self.home.mkdir(mode=0o700, parents=True, exist_ok=True)
+            if (self.home / "keys").exists():
+                move_keys_aside(self.home)
+            write_whole(self.home / RECORD, trust.record.read_bytes())
+            copy_owner(self.home, self.home / RECORD)
+        if self.keys is not None:
+            restore_keys(self.keys, self.home)
+        if len(trust.log_keys) > 1 or trust.record is not None:
+            store_log_keys(self.home, trust.log_keys, trust.policy.root_spki)
+
     async def _check_witnesses(self) -> tuple[WitnessResponses, bool]:
         """Return the witnesses' responses, and whether they rule out a loss. Raise unless they do or a loss is accepted."""
         ours = self.restoration.kept.position
-        answers = await query_witnesses(self.restoration.files.folder.parent, self.policy, ours)
+        answers = await query_witnesses(
+            self.restoration.files.folder.parent, self.trust.policy, ours
+        )
         try:
-            check_no_entries_lost(answers, self.policy, ours)
+            check_no_entries_lost(answers, self.trust.policy, ours)
         except (EntriesLostError, WitnessesUnreachableError) as error:
             if not self.accept_loss:
                 raise
@@ -397,11 +506,11 @@ class _RestorePlan:
 
     def _add_final_entries(self, now_ms: int) -> None:
         """Add the entries that record the restore, and write them to the commit point."""
-        restoration = self.restoration
+        restoration, committed = self.restoration, self.restoration.kept.position
         self.checked_keys.add_final_entries(restoration, self.snapshot, self.reason, now_ms)
         if self.commit_point is not None:
-            batch = Batch(restoration.archived_entry_count + 1, tuple(restoration.added))
-            if self.commit_point.commit(batch) != batch:
+            batch = Batch(committed + 1, tuple(raw for _, raw in restoration.entries(committed)))
+            if batch.entries and self.commit_point.commit(batch) != batch:
                 raise CommitPointError(
                     "một máy khác vẫn đang ghi sổ này", "another machine is still writing this log"
                 )
@@ -431,12 +540,15 @@ class _RestorePlan:
             await write_log(log, self.restoration, found, now_ms)
         else:
             await fill_redis(log, self.commit_point, self.restoration.kept.position)
+            if self.restoration.unannounced is not None:
+                await log.client.hset(log.names.meta, mapping=self.restoration.unannounced.marker())
         await restore_pending_events(log, self.snapshot)
 
 
 def _format_report(result: dict[str, Any]) -> Iterator[str]:
     yield both("ĐÃ KHÔI PHỤC", "RESTORED") + f"   {result['folder'] or result['commit_point']}"
     yield labelled(both("sổ", "log"), 28, result["origin"])
+    yield labelled(both("mã nhận dạng", "fingerprint"), 28, result["key_fingerprint"])
     yield labelled(both("vị trí", "position"), 28, result["position"])
     yield labelled(both("chờ xét", "waiting"), 28, result["waiting"])
     yield labelled(both("tệp kiểm chứng", "evidence"), 28, result["evidence"])
@@ -455,7 +567,13 @@ def _format_report(result: dict[str, Any]) -> Iterator[str]:
         if names:
             yield label + f": {', '.join(names)}"
     yield from format_key_findings(result["missing_keys"], result["key_warnings"])
-    if result["commit_point"] and not result["announced"]:
+    if result["former_key"]:
+        repeat = both(
+            "bản này có trước lần thay khóa: hãy làm lại các việc thu hồi và thay khóa sau đó, trước khi mở lại trang web",
+            "this backup predates a replacement of the keys: repeat the revocations and replacements since then before you reopen the site",
+        )
+        yield concat("  ! ", repeat, "; ", TASK)
+    if result["commit_point"] and not result["may_have_lost"]:
         yield both(
             "Đã đọc hết điểm chốt, không mất mục nào.",
             "The commit point was read to its end: no entry was lost.",
@@ -466,6 +584,13 @@ def _format_report(result: dict[str, Any]) -> Iterator[str]:
             "the authority must publish it from its desk; until then every page shows a warning",
             en_alone="the authority must publish log-restored from its desk; until then every page shows a warning",
         )
+    if not result["can_start"]:
+        command = operator_command("log replace-keys --yes")
+        yield both(
+            f"Thiếu các khóa trên thì hệ thống chưa khởi động được. Hãy chép chúng từ bản sao khóa mới nhất; nếu đã mất, chạy {command}",
+            f"The system cannot start without those keys. Put them back from your newest copy of the keys; if they are lost, run {command}",
+        )
+        return
     yield both(
         "Hãy khởi động hệ thống; sổ mở lại sau khi tự kiểm tra.",
         "Start the system; it checks the restored log, then opens it.",

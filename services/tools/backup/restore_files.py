@@ -29,6 +29,7 @@ from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.key_checks import find_genesis_folder
 from services.tools.backup.manifest import InvalidBackupError
 from services.tools.operations.founding.new_log import PRIVATE, RECORD
+from services.tools.operations.health.retired_secrets import RETIRED_FILE
 from services.tools.operations.keys.door_key_files import FORMER_KEYS
 from thidua._language import both, concat, english
 from thidua.errors import RejectError
@@ -94,7 +95,7 @@ def restore_keys(keys: Path, home: Path) -> None:
     wanted = [
         path
         for path in source.rglob("*")
-        if path.suffix == ".pem" or path.name in (RECORD, FORMER_KEYS)
+        if path.suffix == ".pem" or path.name in (RECORD, FORMER_KEYS, RETIRED_FILE)
     ]
     for path in wanted:
         destination = home / path.relative_to(source)

@@ -23,6 +23,7 @@ from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_status import BackupStatus
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.tools.caretaker.own_thread import run_in_own_thread
+from services.tools.operations.health.retired_secrets import RetiredSecrets
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua._language import Language
 from thidua.clock import WallClock
@@ -45,9 +46,8 @@ def create_app() -> FastAPI:
     """Create the process from the settings in the environment."""
     figures = Figures()
     environment = os.environ  # noqa: TID251 - this is the composition root
-    backups = BackupScheduler(
-        BackupScheduleSettings.from_environment(), environment, WallClock().now
-    )
+    settings = BackupScheduleSettings.from_environment()
+    backups = BackupScheduler(settings, environment, WallClock().now)
     backup_status = BackupStatus(backups)
     figures.registry.register(BackupMetrics(backup_status))
     figures.tasks.add(
@@ -95,7 +95,13 @@ def create_app() -> FastAPI:
     async def status(language: Language | None = None) -> Response:
         await backup_status.measure(WallClock().now())
         report = await asyncio.to_thread(watch.status)
-        report = replace(report, uncopied=backup_status.uncopied).in_language(language)
+        retired = await asyncio.to_thread(RetiredSecrets.read, settings.home)
+        report = replace(
+            report,
+            uncopied=backup_status.uncopied,
+            retired_keys=retired.keys,
+            retired_passwords=tuple(retired.passwords),
+        ).in_language(language)
         return Response(CARETAKER_STATUS.dump_json(report), media_type="application/json")
 
     return app

@@ -65,6 +65,7 @@ from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
 from thidua.service._bucket import BucketUnavailableError
 from thidua.service.garbage_collection import collect_seldom
+from thidua.tlog._log_keys import LOG_KEYS
 from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
@@ -308,7 +309,12 @@ def _move(draft: Path, target: Path) -> None:
 def _configuration_files(settings: BackupScheduleSettings) -> Iterator[Path]:
     """Yield the settings files to include. One with a password is left out, so that it cannot stop all backups."""
     named = [Path(name) for name in settings.configuration.split(os.pathsep) if name]
-    for path in (settings.home / RECORD, settings.home / POLICY_FILE, *named):
+    for path in (
+        settings.home / RECORD,
+        settings.home / LOG_KEYS,
+        settings.home / POLICY_FILE,
+        *named,
+    ):
         if not path.exists():
             continue
         if redact_secrets(text := path.read_text(encoding="utf-8")) == text:

@@ -13,10 +13,12 @@ from services.archive import acknowledgements, check_results, restores, table_ch
 from services.archive.store import PUBLIC
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import NOTHING, Damage, NoIntactCopyError
+from services.tools.operations.keys.checkpoint_key_file import load_held_keys
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both
 from thidua.errors import ThiduaError
 from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
+from thidua.tlog._log_keys import read_log_keys
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import PACK, KeptNotes
 from thidua.tlog.merkle import leaf_hash
@@ -39,7 +41,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.tools.repair.stores import Stores
-    from thidua.tlog.notes import Checkpoint
+    from thidua.tlog.notes import Checkpoint, NoteKey
 
 _STATE_FILE_LOSSES: Final = {
     check_results.FILE: None,
@@ -83,7 +85,7 @@ def check_archive(stores: Stores) -> Iterator[Damage]:
     if stores.is_running() or not stores.is_same_log(stores.home):
         return
     if (public / LOG_KEY).exists():
-        key = write_log_key(GenesisRecord.read(stores.home).policy().log)
+        key = write_log_key(_oldest_signing_key(stores))
         content = (public / LOG_KEY).read_bytes()
         if content != key and key.startswith(content.rstrip(b"\0")):
             yield Damage(public / LOG_KEY, partial(stores.replace, public / LOG_KEY, key))
@@ -93,6 +95,14 @@ def check_archive(stores: Stores) -> Iterator[Damage]:
         if not _is_note_intact(public, relative):
             repair = partial(_restore_note, stores, relative)
             yield Damage(public / relative, repair, SIGNATURES_LOSS)
+
+
+def _oldest_signing_key(stores: Stores) -> NoteKey:
+    record = GenesisRecord.read(stores.home)
+    with suppress(ThiduaError):
+        if held := load_held_keys(stores.home / "keys", record.log_keys):
+            return held._each[0].public
+    return record.policy().log
 
 
 def newest_checkpoint(stores: Stores) -> Checkpoint | None:
@@ -225,7 +235,9 @@ def _is_note_intact(public: Path, relative: Path) -> bool:
 def _restore_note(stores: Stores, relative: Path) -> None:
     path = stores.archive.public / relative
     for folder in _backed_up_archives(stores):
-        if _is_note_intact(folder, relative):
+        # A note from before a replacement of the key lacks a signature, and would fail the audit.
+        is_current = read_log_keys(folder)[1:] == read_log_keys(stores.home)[1:]
+        if is_current and _is_note_intact(folder, relative):
             stores.replace(path, (folder / relative).read_bytes())
             return
     stores.set_aside(path)

@@ -63,7 +63,8 @@ def check_secrets(stores: Stores) -> Iterator[Damage]:
     keys = [folder / f"{service}.pem" for service in SIGNING_SERVICES]
     # The root key may have been taken off the machine.
     for path in (*keys, folder / CHECKPOINT_KEY, *folder.glob("root.pem")):
-        if public_key_in(path) is None:
+        # A machine that awaits a restore may lack keys, which are replaced afterwards.
+        if public_key_in(path) is None and (path.exists() or stores.archive.public.exists()):
             repair = partial(_restore_secret, stores, path, f"keys/{path.name}", public_key_in)
             yield Damage(path, repair, NOTHING, needs_keys=True)
     names = {name for mount in SECRETS_BY_MOUNT.values() for name in mount if "/" not in name}

@@ -11,6 +11,7 @@ from services.tools.operations.health.damage import DAMAGED, WARNINGS_FILE, Dama
 from services.tools.operations.health.reaching import FolderSilentError
 from services.tools.repair import archive_files, configuration, databases
 from services.tools.repair.inessential import check_usage_records, find_warnings
+from services.tools.repair.log_keys import check_log_keys
 from services.tools.repair.redis_files import check_redis_files
 from thidua._language import both, concat
 from thidua.tlog.tiles import CHECKPOINT
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
 
 CONFIGURATION: Final = (
     configuration.check_record,
+    check_log_keys,
     configuration.check_secrets,
     configuration.check_access_mode,
     configuration.check_settings,

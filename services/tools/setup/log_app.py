@@ -5,6 +5,7 @@ import typer
 from services.tools.operations.log import log_commands
 from services.tools.operations.log.log_commands import exit_on_error
 from services.tools.operations.log.replace_door_key import replace_door_key
+from services.tools.operations.log.replace_keys import replace_keys
 from services.tools.setup.access_command import access
 from services.tools.setup.commands import invite, set_up
 from thidua._language import both
@@ -21,4 +22,5 @@ app.registered_commands += log_commands.app.registered_commands
 app.command("set-up")(exit_on_error()(set_up))
 app.command("access")(exit_on_error()(access))
 app.command("invite")(exit_on_error()(invite))
+app.command("replace-keys")(exit_on_error()(replace_keys))
 app.command("replace-door-key")(exit_on_error()(replace_door_key))

@@ -171,6 +171,14 @@ def list_authority_key_changes(read: ReadSnapshot) -> Iterator[tuple[str, str, s
             yield authority, row["kid"], change, row["ended"]
 
 
+def list_server_side_keys(read: ReadSnapshot) -> Iterator[tuple[str, str, str]]:
+    """Yield the name, the owner and the public key of each active signing key of an authority or a service."""
+    for row in read.rows(keys):
+        is_listed = (row["owner"] or "").startswith(("/authorities/", "/services/"))
+        if is_listed and (row["status"], row["use"]) == ("active", "sign"):
+            yield row["kid"], row["owner"], row["spki"]
+
+
 def all_keys(read: ReadSnapshot) -> list[RegisteredKey]:
     """Return every key ever registered, sorted by key id."""
     chains_by_key: dict[str, list[dict[str, Any]]] = {}

@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import re
 import secrets
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
@@ -17,6 +17,7 @@ from thidua._language import both, concat, english
 from thidua._os_errors import os_reason
 from thidua.errors import RejectError
 from thidua.signing import SigningKey
+from thidua.tlog._log_keys import read_log_keys
 from thidua.tlog.notes import NoteKey, NoteSigner
 from thidua.tlog.policy import Policy
 
@@ -46,8 +47,9 @@ class GenesisRecord:
     """
     The record of how a log was initialised: its name, its number of initial entries and its public keys.
 
-    The keys are the authority's root key and the key that verifies the log's checkpoints. A value that was
-    not recorded is empty.
+    The keys are the authority's root key and the newest key that verifies the log's checkpoints. A value that
+    was not recorded is empty. The file never changes, because its hash identifies the log's backups, so a
+    replaced key's successors are listed beside it.
     """
 
     origin: str
@@ -55,6 +57,12 @@ class GenesisRecord:
     root_kid: str
     root_spki: str
     archive_vkey: str
+    _listed: tuple[NoteKey, ...] = ()
+
+    @property
+    def log_keys(self) -> tuple[NoteKey, ...]:
+        """Every checkpoint key that the log has had, oldest first."""
+        return self._listed or ((NoteKey.parse(self.archive_vkey),) if self.archive_vkey else ())
 
     @property
     def authority(self) -> str:
@@ -83,6 +91,8 @@ class GenesisRecord:
                 root_spki=str(document["root_spki"]),
                 archive_vkey=str(document.get("archive_vkey", "")),
             )
+            if listed := read_log_keys(home):
+                return replace(record, archive_vkey=listed[-1].vkey, _listed=listed)
             key = home / "keys" / CHECKPOINT_KEY
             if record.archive_vkey or not record.origin or not key.exists():
                 return record

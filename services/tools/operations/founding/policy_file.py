@@ -53,11 +53,13 @@ def prepare_paper_record(home: Path) -> list[str]:
     This runs at every start, so it must not fail if an old genesis record lacks a key or *home* is read-only.
     """
     try:
-        policy = GenesisRecord.read(home).policy()
+        record = GenesisRecord.read(home)
+        policy = record.policy()
     except ThiduaError:
         return []
     lines = [
-        both("Mã nhận dạng sổ", "key fingerprint") + f": {key_fingerprint(policy)}",
+        both("Mã nhận dạng sổ", "key fingerprint")
+        + f": {key_fingerprint(policy, record.log_keys)}",
         "  "
         + both("Chép mã này vào biên bản lập sổ.", "Copy it into the paper record, for auditors."),
     ]

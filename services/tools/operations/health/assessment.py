@@ -24,6 +24,7 @@ from services.tools.operations.health.backup_report import (
 from services.tools.operations.health.key_changes import recent_key_changes
 from services.tools.operations.health.problems import Kind, Problem
 from services.tools.operations.health.readiness_words import with_vietnamese
+from services.tools.operations.health.retired_secrets import key_warnings
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import Language, both, concat, fill, in_language, join
 from thidua.clock import LOCAL, from_ms
@@ -127,6 +128,9 @@ class CaretakerStatus:
     damage: tuple[str, ...] = ()
     """The warnings about damaged files that a start has found."""
     uncopied: Uncopied | None = None
+    retired_keys: tuple[str, ...] = ()
+    """The public keys that must end because the log's key was replaced."""
+    retired_passwords: tuple[str, ...] = ()
 
     def in_language(self, language: Language | None) -> CaretakerStatus:
         """Return the status with its messages in one language, because JSON keeps only one wording of each."""
@@ -692,6 +696,7 @@ def _checkpoint_warnings(problems: Mapping[str, Any]) -> Iterator[str]:
 def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) -> Iterator[str]:
     if changes := recent_key_changes(snapshot):
         yield join("\n      ", [*map(str, changes), changes[0].remedy])
+    yield from key_warnings(snapshot)
     has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
     if has_replicas and commit_point == CommitPointStatus("off"):
         yield REPLICAS_WARNING

@@ -44,6 +44,7 @@ from thidua._language import Message, both, concat
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
+from thidua.cli._archive_source import TrustAnchor
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, MachineFaultError
@@ -94,8 +95,22 @@ Home = Annotated[
         envvar="THIDUA_HOME",
     ),
 ]
+Fingerprint = Annotated[
+    str | None,
+    typer.Option(
+        help=both(
+            "Mã nhận dạng sổ trong biên bản mới nhất; dùng khi bản sao khóa đã mất hoặc đã cũ.",
+            "The key fingerprint in the latest minutes; use it if the copy of the keys is lost or outdated.",
+        )
+    ),
+]
 HOME = Path("thidua-home")
 VERIFICATION_ERRORS = (ArchiveFaultError, NotAuthenticError, NotFollowingError)
+
+
+def parse_fingerprint_option(text: str | None) -> str | None:
+    """Parse ``--fingerprint``; raise a usage error if it is mistyped."""
+    return None if text is None else TrustAnchor.from_options(None, text).fingerprint
 
 
 def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:

@@ -7,7 +7,6 @@ files are hard links, so an edit of a secret reaches the containers without copy
 
 from __future__ import annotations
 
-from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Final
 
 from services.access.mode import ACCESS_FILE
@@ -78,7 +77,9 @@ def link_mounts(folder: Path) -> None:
     for mount, secrets in SECRETS_BY_MOUNT.items():
         target = folder / MOUNTS / mount
         target.mkdir(parents=True, exist_ok=True)
-        sources = {PurePosixPath(secret).name: folder / secret for secret in secrets}
+        # A machine that awaits a restore may lack keys.
+        paths = (folder / secret for secret in secrets)
+        sources = {path.name: path for path in paths if path.exists() or path.parent.name != "keys"}
         for link in target.iterdir():
             if link.name not in sources or not link.samefile(sources[link.name]):
                 link.unlink()

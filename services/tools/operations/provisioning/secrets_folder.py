@@ -26,6 +26,7 @@ from services.tools.operations.founding.new_log import (
     SIGNING_SERVICES,
     load_or_create_key,
 )
+from services.tools.operations.health.retired_secrets import RETIRED_FILE, forget_changed_passwords
 from services.tools.operations.provisioning.key_digests import DIGESTS_FILE, key_digests
 from services.tools.operations.provisioning.postgres_roles import create_roles_sql
 from services.tools.operations.provisioning.private_files import (
@@ -61,6 +62,7 @@ from services.tools.operations.stores.store_address import (
 from thidua._language import both, concat
 from thidua.errors import RejectError
 from thidua.signing import Algorithm, SigningKey
+from thidua.tlog._log_keys import LOG_KEYS
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -227,6 +229,7 @@ class SecretsFolder:
         roles = create_roles_sql(passwords, named.read_text("utf-8") if named.exists() else "")
         self._write_if_changed("postgres_roles.sql", STORE_UID, roles)
         self._write_if_changed(DIGESTS_FILE, APPLICATION_UID, key_digests(self.folder / FOUNDING))
+        forget_changed_passwords(self.folder / FOUNDING, self.folder)
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
@@ -283,14 +286,14 @@ class SecretsFolder:
         for folder in (home, keys):
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             self._chown(folder, APPLICATION_UID)
-        # The root key may have been removed from the machine after the log was initialised.
+        # An existing log would not know these keys, and its root key may have been taken off the machine.
         if not (home / RECORD).exists():
             load_or_create_key(keys / "root.pem", Algorithm.ES256)
-        for service in SIGNING_SERVICES:
-            load_or_create_key(keys / f"{service}.pem", Algorithm.EDDSA)
-        load_or_create_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
+            for name in (*(f"{service}.pem" for service in SIGNING_SERVICES), CHECKPOINT_KEY):
+                load_or_create_key(keys / name, Algorithm.EDDSA)
         # Files that were copied from a backup of the keys belong to root, and the caretaker reads the record.
-        for path in (*keys.glob("*.pem"), *home.glob(RECORD), *home.glob(POLICY_FILE)):
+        public = (home / name for name in (RECORD, POLICY_FILE, LOG_KEYS, RETIRED_FILE))
+        for path in (*keys.glob("*.pem"), *filter(Path.exists, public)):
             self._chown(path, APPLICATION_UID)
         # Verification starts from the first root key, which root.pem no longer holds once it is replaced.
         if (home / RECORD).exists():

@@ -29,8 +29,9 @@ from thidua.clock import from_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.base import Reason
 from thidua.contracts.units import LogOpened, LogRestored
+from thidua.deciding._service_keys import find_service_kid
 from thidua.deciding.derived_events import derived_id
-from thidua.deciding.log_index import recorded_event, service_key_id
+from thidua.deciding.log_index import recorded_event
 from thidua.errors import StopError, ThiduaError
 from thidua.log import EntryError, read_entry, write_recorded
 from thidua.signing import SigningKey, sign
@@ -163,6 +164,8 @@ class LogToRestore:
     rejudging: Rejudging
     added: list[bytes] = field(default_factory=list)
     unannounced: Restore | None = None
+    complete_position: int = 0
+    """The last position at which no derived event was still to follow."""
     _root: tuple[str, str] = ("", "")
 
     @classmethod
@@ -213,12 +216,23 @@ class LogToRestore:
         """
         while (derived := self.rejudging.missing()) is not None:
             path = keys / f"{derived.service}.pem"
-            if not path.exists():
+            if (kid := self._find_kid(derived.service, path)) is None:
                 raise NotRestoredError(
-                    f"sổ ngắt giữa chừng, cần khóa {path.name}",
-                    f"the archive ends within an append; the key {path} is needed to complete it",
+                    f"sổ ngắt giữa chừng, cần khóa {path.name}; nếu đã mất khóa, hãy khôi phục một bản sao lưu",
+                    f"the archive ends within an append; the key {path} is needed to complete it; if it is lost, restore a backup",
                 )
-            self.add(_sign_derived_entry(derived, path))
+            self.add(_sign_derived_entry(self.rejudging._missing(kid) or derived, path, kid))
+
+    def can_complete_append(self, keys: Path) -> bool:
+        """Return whether no derived event is missing, or the folder *keys* has a registered key that can sign it."""
+        derived = self.rejudging.missing()
+        if derived is None:
+            return True
+        return self._find_kid(derived.service, keys / f"{derived.service}.pem") is not None
+
+    def _find_kid(self, service: str, path: Path) -> str | None:
+        spki = public_key_in(path)
+        return spki and find_service_kid(self.registered_keys(), service, spki)
 
     def add_restore_event(
         self, reason: str, root: SigningKey | None, now_ms: int, *, has_pending: bool = False
@@ -277,6 +291,8 @@ class LogToRestore:
         self.kept.apply_entry(entry, self.rejudging.authentic)
         # A restore does not check the checkpoints that events name, so do not let them accumulate.
         self.rejudging.authentic.seen.clear()
+        if self.rejudging.missing() is None:
+            self.complete_position = entry.position
         if entry.position == 1:
             opened: Event = recorded_event(entry)
             assert isinstance(opened.data, LogOpened)  # noqa: S101 - checked by Authenticity
@@ -382,9 +398,9 @@ async def _compare_with_archive(log: RedisLog, restoration: LogToRestore) -> Red
     return RedisContents(begins, after)
 
 
-def _sign_derived_entry(derived: Missing, path: Path) -> bytes:
+def _sign_derived_entry(derived: Missing, path: Path, kid: str) -> bytes:
     key = SigningKey.from_pem(path.read_bytes())
-    jws = sign(derived.payload, key, service_key_id(derived.service)).encode()
+    jws = sign(derived.payload, key, kid).encode()
     return write_recorded(derived.rx_ms, f"{derived.service}/{derived.version}", jws)
 
 

@@ -1,0 +1,58 @@
+"""The check of a start that the checkpoint keys in the home folder and in the archive are the same, and the newest."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING
+
+from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.health.damage import Damage
+from services.tools.operations.keys.checkpoint_key_file import load_held_keys
+from services.tools.operations.keys.log_key_trust import OutdatedKeysError, find_signing_key
+from services.tools.operations.suggestions import operator_command
+from services.tools.repair.stores import read_or_empty
+from thidua._language import both
+from thidua.errors import StopError, ThiduaError
+from thidua.tlog._log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.tools.repair.stores import Stores
+
+
+class ReplacementUnfinishedError(StopError):
+    """The newest checkpoint key is not on this machine, or has not signed this archive yet."""
+
+    def __init__(self) -> None:
+        super().__init__(
+            both(
+                "việc thay khóa của sổ chưa xong", "the replacement of the log's key is unfinished"
+            )
+        )
+        command = operator_command("log replace-keys --yes")
+        self.remedy = both(f"Hãy chạy {command}", f"Run {command}")
+
+
+def check_log_keys(stores: Stores) -> Iterator[Damage]:
+    """Raise an error that names the way on, where the other checks would see damage. Yield the damage of the archive's list."""
+    if not stores.is_same_log(stores.home):
+        return
+    public, log_keys = stores.archive.public, GenesisRecord.read(stores.home).log_keys
+    if log_keys and is_superseded(log_keys[-1], read_log_keys(public)):
+        raise OutdatedKeysError(public)
+    if len(log_keys) <= 1:
+        return
+    in_use = set()
+    # The other checks report a damaged checkpoint or key file.
+    with suppress(ThiduaError):
+        in_use.add(find_signing_key(public, log_keys))
+    with suppress(ThiduaError):
+        if held := load_held_keys(stores.home / "keys", log_keys):
+            in_use.add(held.public)
+    if in_use - {log_keys[-1]}:
+        raise ReplacementUnfinishedError
+    listed = write_log_keys(log_keys)
+    if stores.archive.public.exists() and read_or_empty(public / LOG_KEYS) != listed:
+        yield Damage(public / LOG_KEYS, partial(stores.replace, public / LOG_KEYS, listed))
