@@ -270,12 +270,13 @@ def run_restore(
             backup or settings.archive_dir, genesis_folder, policy, fingerprint
         )
         commit_point = stack.enter_context(configured_commit_point(first.log.name))
-        if backup is None:
-            trust = trust_commit_point(first, genesis_folder, commit_point)
-        else:
-            trust = trust_backup(backup, genesis_folder, policy, fingerprint, commit_point)
-            if trust.is_former and not accept_former_key:
-                raise FormerKeyError(backup)
+        trust = (
+            trust_commit_point(first, genesis_folder, commit_point)
+            if backup is None
+            else trust_backup(backup, genesis_folder, policy, fingerprint, commit_point)
+        )
+        if trust.is_former and not accept_former_key:
+            raise FormerKeyError(backup)
         is_closed = _check_closed(commit_point, accept_loss=accept_loss)
         missing_evidence: tuple[str, ...] = ()
         newer_backup = None

@@ -61,10 +61,13 @@ def check_secrets(stores: Stores) -> Iterator[Damage]:
     """Yield the keys and the other secrets that must come back from the copy of the keys."""
     folder = stores.home / "keys"
     keys = [folder / f"{service}.pem" for service in SIGNING_SERVICES]
+    keys.append(folder / CHECKPOINT_KEY)
+    # If all keys are lost, the restore comes first, and they are replaced afterwards.
+    if not any(path.exists() for path in (*keys, stores.archive.public)):
+        keys = []
     # The root key may have been taken off the machine.
-    for path in (*keys, folder / CHECKPOINT_KEY, *folder.glob("root.pem")):
-        # A machine that awaits a restore may lack keys, which are replaced afterwards.
-        if public_key_in(path) is None and (path.exists() or stores.archive.public.exists()):
+    for path in (*keys, *folder.glob("root.pem")):
+        if public_key_in(path) is None:
             repair = partial(_restore_secret, stores, path, f"keys/{path.name}", public_key_in)
             yield Damage(path, repair, NOTHING, needs_keys=True)
     names = {name for mount in SECRETS_BY_MOUNT.values() for name in mount if "/" not in name}

@@ -39,7 +39,10 @@ def check_log_keys(stores: Stores) -> Iterator[Damage]:
     """Raise an error that names the way on, where the other checks would see damage. Yield the damage of the archive's list."""
     if not stores.is_same_log(stores.home):
         return
-    public, log_keys = stores.archive.public, GenesisRecord.read(stores.home).log_keys
+    public = stores.archive.public
+    if not (read_log_keys(stores.home) or read_log_keys(public)):
+        return
+    log_keys = GenesisRecord.read(stores.home).log_keys
     if log_keys and is_superseded(log_keys[-1], read_log_keys(public)):
         raise OutdatedKeysError(public)
     if len(log_keys) <= 1:

@@ -255,9 +255,7 @@ class RemoteArchive:
             for path in sorted(outdated):
                 try:
                     write_whole(folder / path, self._download_notes(path))
-                except _NotFoundError as error:
-                    if not error.is_absent:
-                        raise
+                except _NotFoundError:
                     # A restore has lost the note. The copy's entries have been compared with the log all the same.
                     write_whole(folder / FORMER_NOTES / path, (folder / path).read_bytes())
                     (folder / path).unlink()

@@ -52,7 +52,7 @@ class FormerKeyError(RejectError):
         "Use a backup from after the replacement. If you are sure that your server made this one and that nobody could change it, add --accept-former-key.",
     )
 
-    def __init__(self, backup: Path) -> None:
+    def __init__(self, backup: object) -> None:
         super().__init__(
             concat(
                 f"{backup}: ",
