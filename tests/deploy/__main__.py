@@ -26,6 +26,7 @@ from tests.deploy.not_root import prove_not_root
 from tests.deploy.plain_compose import prove_plain_compose
 from tests.deploy.profiles import prove_profiles
 from tests.deploy.recoveries import prove_recoveries
+from tests.deploy.replaced_keys import prove_replaced_keys
 from tests.deploy.second_checkout import prove_second_checkout
 from tests.deploy.silent_share import prove_silent_share
 from tests.deploy.stack import Stack
@@ -47,6 +48,7 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "named-faults": prove_named_faults,
     "silent-share": prove_silent_share,
     "first-hour": prove_first_hour,
+    "replaced-keys": prove_replaced_keys,
     "profiles": prove_profiles,
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,

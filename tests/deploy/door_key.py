@@ -28,7 +28,7 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
         stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
         stack.access = "public"
         stack.up()
-        _wait_until_sealed(stack)
+        wait_until_sealed(stack)
         begun = json.loads(stack.operator(*COMMAND, "--json"))
         require(not begun["installed"], begun)
         key = VerifyingKey.from_spki(begun["spki"], Algorithm.EDDSA)
@@ -69,7 +69,7 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
         notes.append(f"{len(before)} entries")
     with steps.step("a new event, and the archive verifies") as notes:
         notes.append(_record_event(stack, "HGI", key))
-        _wait_until_sealed(stack)
+        wait_until_sealed(stack)
         verify = (
             "verify",
             "/archive/archive",
@@ -94,7 +94,7 @@ def _replace_passwords(stack: Stack, names: list[str]) -> None:
     require(not kept, kept)
 
 
-def _wait_until_sealed(stack: Stack) -> None:
+def wait_until_sealed(stack: Stack) -> None:
     size = str(len(stack.entries()))
     script = "sed -n 2p /archive/archive/checkpoint || true"
     wait_until(

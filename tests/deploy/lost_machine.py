@@ -97,7 +97,9 @@ class Acknowledged:
 def prove_lost_machine(stack: Stack, steps: Steps) -> None:
     """Run the steps on *stack*, which has no containers yet and becomes the first host."""
     with ExitStack() as cleanup:
-        addresses = [cleanup.enter_context(_address(f"{stack.project}-lan{n}")) for n in (1, 2, 3)]
+        addresses = [
+            cleanup.enter_context(host_address(f"{stack.project}-lan{n}")) for n in (1, 2, 3)
+        ]
         alerts_url, alerts = cleanup.enter_context(_webhook_receiver(addresses[0]))
         s3 = S3Server(stack.folder / "s3", addresses[0])
         cleanup.callback(s3.stop)
@@ -249,7 +251,7 @@ def _checkpoint(host: Stack) -> bytes:
 
 
 @contextmanager
-def _address(network: str) -> Iterator[str]:
+def host_address(network: str) -> Iterator[str]:
     run("docker", "network", "create", network)
     try:
         gateway = "{{(index .IPAM.Config 0).Gateway}}"

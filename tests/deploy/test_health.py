@@ -349,3 +349,20 @@ def test_the_vietnamese_status_has_vietnamese_reasons_and_local_times() -> None:
         assert released in report
         assert released not in vietnamese
         assert translated in vietnamese
+
+
+@pytest.mark.parametrize(
+    ("kids", "passwords", "expected"),
+    [
+        (["root"], (), ["but not yet: BNV/root;", "only one key (BNV/root)"]),
+        (["root", "van-thu"], ("database_url",), ["but not yet: BNV/root, database_url;"]),
+        (["root-2", "van-thu"], (), []),
+    ],
+)
+def test_the_status_warns_of_secrets_to_replace_and_of_a_single_key(kids, passwords, expected):
+    keys = {("thidua_signing_key", f"BNV/{kid}\t/authorities/BNV\t{kid}"): 1.0 for kid in kids}
+    caretaker = replace(WELL.caretaker, retired_keys=("root",), retired_passwords=passwords)
+    now = replace(WELL, figures={**WELL.figures, "keys": keys}, caretaker=caretaker)
+    warnings = assess_health(now, now, HOST).warnings
+    assert len(warnings) == len(expected)
+    assert all(words in warning for words, warning in zip(expected, warnings, strict=True))

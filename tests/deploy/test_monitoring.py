@@ -54,8 +54,8 @@ def registries() -> list[Figures]:
 
 def shown() -> set[str]:
     """Every name that a page of ``/metrics`` can have."""
-    # Only a judge with a commit point creates this gauge.
-    names = {"up", "thidua_commit_point_up"}
+    # A judge's app creates these gauges, the first only with a commit point.
+    names = {"up", "thidua_commit_point_up", "thidua_key_unregistered"}
     for metrics in registries():
         for family in metrics.registry.collect():
             suffixes = {

@@ -15,6 +15,7 @@ import redis.asyncio
 
 from services.access.mode import read_mode, store_mode
 from services.door.drafts import DraftStore, HandedOver
+from services.tools.operations.health.retired_secrets import RetiredSecrets, hash_passwords
 from services.tools.operations.provisioning.private_files import password_digest
 from services.tools.operations.provisioning.redis_users import (
     ROLES,
@@ -437,3 +438,14 @@ def test_a_script_cannot_do_what_its_caller_may_not(guarded: dict[str, Any]) -> 
             "return redis.call('SET', KEYS[1], 'x')", 3, "{p0}:open", "{p0}:clock", "{p0}:offsets"
         )
     assert guarded["admin"].get("{p0}:open") is None
+
+
+def test_a_start_takes_a_changed_password_off_the_list_of_those_to_replace(tmp_path: Path) -> None:
+    secrets, home = SecretsFolder(tmp_path, owned=False), tmp_path / "founding"
+    secrets.create_missing_secrets()
+    listed = hash_passwords(tmp_path)
+    assert {"postgres_password", "database_url", "redis_url_door"} <= listed.keys()
+    RetiredSecrets(passwords=listed).write(home)
+    (tmp_path / "redis_url_door").unlink()
+    secrets.create_missing_secrets()
+    assert listed.keys() - RetiredSecrets.read(home).passwords.keys() == {"redis_url_door"}

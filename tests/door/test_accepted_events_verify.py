@@ -139,6 +139,10 @@ async def test_the_door_turns_away_what_would_close_the_log(
         founded = await log.log.tail()
         for message, code in (
             (revocation, "STATE_FORBIDS"),
+            (
+                revocation._replace(data={**revocation.data, "kid": "services/pledges-2"}),
+                "STATE_FORBIDS",
+            ),
             (opening._replace(time="2019-11-30T23:59:59.999Z"), "CLOCK_BACKWARD"),
             (opening._replace(arrival="9999-12-31T23:00:00Z"), "REQUEST_INVALID"),
             (opening._replace(time="0001-01-01T00:00:00+07:00"), "ENVELOPE_INVALID"),

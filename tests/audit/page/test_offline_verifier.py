@@ -19,6 +19,7 @@ from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.audit.signed_log import signed_log
+from tests.audit.stopped_host import new_host
 from tests.audit.zipped import repacked_zip, served_zip
 from tests.rules.recorded_year import recorded_year
 from tests.support.paths import SEED
@@ -118,6 +119,21 @@ def test_the_committed_page_is_built_from_the_sources(tmp_path):
 def test_the_pages_ed25519_and_deflate_agree_with_node():
     result = node(Path(__file__).with_name("primitives.mjs"))
     assert result.returncode == 0, result.stderr
+
+
+def test_only_the_new_fingerprint_rejects_a_copy_of_the_old_keys(inspect, page, tmp_path):
+    real = new_host(tmp_path / "real")
+    first, copy = real.fingerprint, real.copied("copy")
+    second = real.replace()["key_fingerprint"]
+    real.grow()
+    copy.grow()
+    packed = served_zip(real.public, tmp_path / "kho-luu.zip")
+    warning = page.locator(".caveats tr", has_text="mã nhận dạng mới hơn")
+    assert (inspect(second, packed), warning.count()) == ("warnings", 0)
+    assert (inspect(first, packed), warning.count()) == ("warnings", 1)
+    assert inspect(second, copy.public) == "fails"
+    shutil.copy(real.public / "log-keys", copy.public)
+    assert inspect(second, copy.public) == "fails"
 
 
 def test_the_report_lists_the_papers_behind_entries_recorded_for_units(inspect, page, tmp_path):
