@@ -54,7 +54,7 @@ class Host:
 
     def run(self, *options):
         places = ["--home", str(self.folder), "--archive", str(self.folder)]
-        return CliRunner().invoke(app, ["replace-keys", *places, *options])
+        return CliRunner().invoke(app, ["replace-keys", *places, *options], catch_exceptions=False)
 
     def replace(self, *options):
         result = self.run("--yes", "--json", *options)

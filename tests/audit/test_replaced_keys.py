@@ -11,13 +11,16 @@ import pytest
 from services.archive import signer as archive_signer
 from services.archive.settings import ReportingSettings
 from services.archive.store import PUBLIC, ForeignArchiveError, SealedLog
+from services.tools.backup.backup_trust import trust_backup
 from services.tools.backup.destination import log_identifier
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.keys import checkpoint_key_file
+from services.tools.operations.keys.log_key_trust import OutdatedKeysError
 from tests.audit.served_archive import site
 from tests.audit.signed_log import ORIGIN
-from tests.audit.stopped_host import new_host
+from tests.audit.stopped_host import Host, new_host
 from tests.audit.zipped import served_zip
+from tests.released.opened import RELEASED, unpacked
 from thidua.audit.verifying import Task, verify
 from thidua.cli._archive_source import TrustAnchor, copy_archive, open_archive
 from thidua.signing import Algorithm, SigningKey
@@ -259,3 +262,35 @@ def test_nothing_changes_without_consent_or_while_the_archive_runs(host):
     assert host.run().exit_code == 0
     assert host.files() == before
     archive.stop()
+
+
+@pytest.mark.parametrize("release", RELEASED)
+def test_the_keys_of_every_release_can_be_replaced(tmp_path, release):
+    unpacked("backup", tmp_path, release)
+    home = tmp_path / "keys"
+    (tmp_path / "backup" / PUBLIC).rename(home / PUBLIC)
+    host = Host(home, None)
+    first = host.policy
+    host.replace()
+    assert python_verdict(host.public, first) == (set(), True)
+    assert python_verdict(host.public, host.policy) == (set(), False)
+
+
+def test_a_scheduled_backup_beside_an_older_one_shows_that_the_keys_are_outdated(host, tmp_path):
+    old = host.copied("old")
+    printed = host.replace()["key_fingerprint"]
+    names = ("2026-11-24T190000Z-5c1e9a07", "2026-11-25T190000Z-5c1e9a07")
+    earlier, later = (tmp_path / "scheduled" / name for name in names)
+    shutil.copytree(old.public, earlier / PUBLIC)
+    assert not trust_backup(earlier, old.folder).is_former
+    shutil.copytree(host.public, later / PUBLIC)
+    with pytest.raises(OutdatedKeysError, match=later.name):
+        trust_backup(earlier, old.folder)
+    assert trust_backup(earlier, old.folder, fingerprint=printed).is_former
+
+
+def test_a_policy_file_with_the_former_key_is_no_consent_to_it(host):
+    old = host.copied("old")
+    host.replace()
+    file = Path(shutil.copy(old.folder / "policy.txt", host.folder / "first.txt"))
+    assert trust_backup(old.folder, host.folder, file).is_former

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from services.tools.backup.create import CONFIGURATION
 from services.tools.backup.manifest import ARCHIVE
@@ -18,6 +18,8 @@ from services.tools.operations.keys.log_key_trust import (
     read_committed_claims,
 )
 from services.tools.operations.log.log_commands import load_trust_policy
+from services.tools.operations.recovery.restore_log import NotRestoredError
+from thidua._language import both, concat
 from thidua.errors import ThiduaError
 from thidua.tlog._key_fingerprint import key_fingerprint, read_claimed_policy
 from thidua.tlog._log_keys import read_log_keys
@@ -29,6 +31,11 @@ if TYPE_CHECKING:
     from thidua.service._commit_point import CommitPoint
     from thidua.tlog.notes import NoteKey
     from thidua.tlog.policy import Policy
+
+_WITHOUT_KEYS: Final = both(
+    "Nếu đã mất hết khóa, hãy khôi phục bản sao lưu bằng restore --fingerprint và mã nhận dạng sổ trong biên bản mới nhất.",
+    "If all keys are lost, restore a backup with restore --fingerprint and the key fingerprint in the latest minutes.",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,7 +102,11 @@ def load_first_policy(
 ) -> tuple[Policy, Path | None]:
     """Return the policy to start from, and the backup's genesis record if it comes from there, for the fingerprint to confirm."""
     if fingerprint is None or (genesis_folder / RECORD).exists():
-        return load_trust_policy(policy_file, genesis_folder, backup), None
+        try:
+            return load_trust_policy(policy_file, genesis_folder, backup), None
+        except NotRestoredError as error:
+            error.remedy = concat(error.remedy, " ", _WITHOUT_KEYS)
+            raise
     folder = backup / CONFIGURATION
     if policy_file is None and not GenesisRecord.read(folder).archive_vkey:
         return read_claimed_policy(backup / ARCHIVE), folder / RECORD

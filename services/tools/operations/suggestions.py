@@ -44,6 +44,7 @@ class Suggestion(Enum):
     )
     LIST_PARKED = "parked list --from-database"
     REMOVE_STRAYS = "log remove-strays --yes"
+    REPLACE_KEYS = "log replace-keys --yes"
     SHOW_DELIVERIES = "notifications status"
     TEST_ALERTS = "alerts test"
     SHOW_FINDING = "alerts acknowledge"

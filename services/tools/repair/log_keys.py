@@ -10,7 +10,7 @@ from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import Damage
 from services.tools.operations.keys.checkpoint_key_file import load_held_keys
 from services.tools.operations.keys.log_key_trust import OutdatedKeysError, find_signing_key
-from services.tools.operations.suggestions import operator_command
+from services.tools.operations.suggestions import Installation, Suggestion, with_commands
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both
 from thidua.errors import StopError, ThiduaError
@@ -25,14 +25,14 @@ if TYPE_CHECKING:
 class ReplacementUnfinishedError(StopError):
     """The newest checkpoint key is not on this machine, or has not signed this archive yet."""
 
-    def __init__(self) -> None:
+    def __init__(self, installation: Installation) -> None:
         super().__init__(
             both(
                 "việc thay khóa của sổ chưa xong", "the replacement of the log's key is unfinished"
             )
         )
-        command = operator_command("log replace-keys --yes")
-        self.remedy = both(f"Hãy chạy {command}", f"Run {command}")
+        command = installation.command(Suggestion.REPLACE_KEYS)
+        self.remedy = with_commands(both("Hãy chạy:", "Run:"), command)
 
 
 def check_log_keys(stores: Stores) -> Iterator[Damage]:
@@ -55,7 +55,7 @@ def check_log_keys(stores: Stores) -> Iterator[Damage]:
         if held := load_held_keys(stores.home / "keys", log_keys):
             in_use.add(held.public)
     if in_use - {log_keys[-1]}:
-        raise ReplacementUnfinishedError
+        raise ReplacementUnfinishedError(stores.installation)
     listed = write_log_keys(log_keys)
     if stores.archive.public.exists() and read_or_empty(public / LOG_KEYS) != listed:
         yield Damage(public / LOG_KEYS, partial(stores.replace, public / LOG_KEYS, listed))

@@ -118,6 +118,8 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
         backup = (tmp_path / "backup-3", "--keys", tmp_path / "keys-2", *REASON)
         refused = outdated.admin("restore", *backup, "--accept-former-key")
         assert (refused.returncode, "--fingerprint" in refused.stderr) == (1, True)
+        old_paper = outdated.admin("restore", *backup, "--fingerprint", papers[1])
+        assert (old_paper.returncode, "were replaced after" in old_paper.stderr) == (1, True)
         report = succeeded(outdated.admin("restore", *backup, "--fingerprint", papers[-1]))
         assert "cannot start" in report
         assert "Start the system" not in report

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.suggestions import FOLDER, operator_command, with_commands
+from services.tools.operations.suggestions import FOLDER, Suggestion, with_commands
 from thidua._language import both, concat, join
 from thidua.errors import StopError
 
@@ -62,11 +62,12 @@ class DamagedDataError(StopError):
         if any(item.needs_keys for item in found):
             place = " (deploy/backup-keys)" if installation.is_compose else ""
             advice += concat(f"\n{FOLDER}: ", both("bản sao khóa", "your copy of the keys"), place)
-            command = operator_command("log replace-keys --yes")
-            advice += ". " + both(
-                f"Nếu khóa của dịch vụ không còn bản sao nào, dùng {command}",
-                f"If no copy has a service's key, use {command} instead",
+            command = installation.command(Suggestion.REPLACE_KEYS)
+            without_copy = both(
+                "Nếu khóa của dịch vụ không còn bản sao nào, hãy thay khóa:",
+                "If no copy has a service's key, replace the keys:",
             )
+            advice = concat(with_commands(without_copy, command), "\n", advice)
             options = ["--keys", f"/keys/{FOLDER}" if installation.is_compose else FOLDER]
         self.remedy = with_commands(advice, installation.repair_command(*options))
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat
 from thidua.errors import RejectError
 from thidua.tlog._key_fingerprint import OtherKeysError, has_fingerprint
@@ -33,14 +32,13 @@ class OutdatedKeysError(RejectError):
         super().__init__(
             f"{where}: "
             + both(
-                "sổ đã thay khóa sau khi bộ khóa này được sao; dùng tiếp sẽ đưa khóa có thể đã lộ trở lại. Chưa đổi gì",
-                "the log's keys were replaced after these were copied, so they would bring back a key that may have leaked. Nothing was changed",
+                "sổ đã thay khóa sau khi bộ khóa này được sao hoặc mã nhận dạng này được ghi; dùng tiếp sẽ đưa khóa có thể đã lộ trở lại. Chưa đổi gì",
+                "the log's keys were replaced after these were copied or this fingerprint was written down, so going on would bring back a key that may have leaked. Nothing was changed",
             )
         )
-        replace = operator_command("log replace-keys --yes")
         self.remedy = both(
-            f"Hãy dùng bản sao khóa mới nhất; có nhiều máy thì chép secrets/founding từ máy đã thay khóa. Nếu không còn, chạy restore hoặc log replace-keys với --fingerprint và mã nhận dạng sổ trong biên bản mới nhất; sau restore, chạy {replace}.",
-            f"Use the newest copy of the keys; on several hosts, copy secrets/founding from the host that replaced them. If it is lost, run restore or log replace-keys with --fingerprint and the key fingerprint in the latest minutes; after restore, run {replace}.",
+            "Hãy dùng bản sao khóa mới nhất; có nhiều máy thì chép secrets/founding từ máy đã thay khóa. Nếu không còn, chạy restore hoặc log replace-keys với --fingerprint và mã nhận dạng sổ trong biên bản mới nhất; sau restore, chạy log replace-keys --yes.",
+            "Use the newest copy of the keys; on several hosts, copy secrets/founding from the host that replaced them. If it is lost, run restore or log replace-keys with --fingerprint and the key fingerprint in the latest minutes; after restore, run log replace-keys --yes.",
         )
 
 
@@ -95,16 +93,17 @@ def choose_log_keys(
     if fingerprint is not None:
         later = [one.keys for one in claims if not known or known[-1] in one.keys]
         matching = (
-            keys
+            keys[: index + 1]
             for keys in (chosen, *later)
-            if keys and has_fingerprint(Policy(keys[-1], root_spki=root_spki), fingerprint)
+            for index, key in enumerate(keys)
+            if has_fingerprint(Policy(key, root_spki=root_spki), fingerprint)
         )
         chosen = next(matching, ())
-    for claim in claims:
-        if (keys := chosen or known) and is_superseded(keys[-1], claim.keys):
-            raise OutdatedKeysError(claim.where)
     if not chosen:
         raise OtherKeysError(fingerprint or "")
+    for claim in (*claims, Claim(LOG_KEYS, tuple(known))):
+        if is_superseded(chosen[-1], claim.keys):
+            raise OutdatedKeysError(claim.where)
     return chosen
 
 

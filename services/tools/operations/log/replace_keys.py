@@ -130,7 +130,7 @@ def replace_keys(
                 stack.enter_context(sealed.lock_out_writers())
             except ArchiveLockedError:
                 raise StillRunningError from None
-        commit_point = stack.enter_context(configured_commit_point(record.origin))
+        commit_point = stack.enter_context(configured_commit_point(record.policy().log.name))
         with progress_bar(both("Kiểm tra", "verifying"), quiet=as_json) as progress:
             replacement = KeyReplacement.verify(
                 home, sealed.public, record, paper, commit_point, progress
@@ -170,7 +170,9 @@ def _find_remaining(
         if (spki := public_key_in(path)) and spki not in known:
             key = SigningKey.from_pem(path.read_bytes())
             owner, kid = service_source(service), _unused_kid(service, registered)
-            registrations.append(KeyRequest.of(key, origin=record.origin, owner=owner, kid=kid))
+            registrations.append(
+                KeyRequest.of(key, origin=record.policy().log.name, owner=owner, kid=kid)
+            )
     retired = RetiredSecrets.read(home)
     active = [key for key in registered.values() if key.status == "active"]
     door = [key for key in active if key.owner == service_source(DOOR)]
