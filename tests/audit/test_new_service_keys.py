@@ -1,6 +1,7 @@
 """A service with a new key waits only where it must sign, loses nothing, and never blocks that key's registration."""
 
 import json
+from contextlib import suppress
 from datetime import timedelta
 
 import pytest
@@ -17,6 +18,8 @@ from thidua.deciding.batch import Signer
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.errors import RetryError
 from thidua.log import read_entry
+from thidua.service._commit_point import CommitPoint
+from thidua.service._committing_log import CommittingLog
 from thidua.service.loop import DecisionLoop, inbox_item
 from thidua.signing import Algorithm, SigningKey
 
@@ -71,12 +74,15 @@ class Services:
         return [json.loads(fields[b"answer"]) for _, fields in stream]
 
 
-def continue_log(operator, folder, redis_url, act):
+def continue_log(operator, folder, redis_url, act, bucket=None):
     """Put the operator's log into Redis, let *act* go on with it, and return the new entries once both verifiers pass them."""
     copy = Copy(operator.seal(folder / "before"), operator.signer, operator.policy)
     size = restored(copy, redis_url)
 
     async def go_on(log):
+        if bucket is not None:
+            log = CommittingLog(log.client, log.names, None, CommitPoint(bucket, ORIGIN))
+            await log.synchronise()
         services = Services(log)
         await services.start()
         await act(services)
@@ -115,6 +121,28 @@ def test_the_registration_goes_ahead_of_an_event_that_waits_for_it(year, tmp_pat
     assert recorded_event(registration).data.kid == recorded_event(derived).kid
     assert (event.jws.decode(), event.rx_ms) == (sent.jws, to_ms(sent.arrival))
     assert all(is_derived(entry, "units") for entry in rest)
+
+
+def test_with_a_commit_point_the_registration_goes_ahead_in_a_renumbered_inbox(
+    year, tmp_path, redis_url, bucket
+):
+    sent = year.last("scoring-closed", "LCH")
+    operator, later = Operator(year, sent.size), sent.arrival + DAY
+
+    async def act(services):
+        await services.queue(sent.jws, sent.arrival)
+        await services.queue(
+            services.registration(operator.publisher("BVHTTDL"), "units", later), later
+        )
+        # As the reader does. The first append only renumbers the restored inbox.
+        for _ in range(3):
+            with suppress(RetryError):
+                await services.consume("units")
+        assert await services.log.pending("units") == 0
+
+    _, event, derived, *_ = continue_log(operator, tmp_path, redis_url, act, bucket)
+    assert (event.jws.decode(), event.rx_ms) == (sent.jws, to_ms(sent.arrival))
+    assert recorded_event(derived).kid == "services/units-2"
 
 
 def with_recheck_due(year):

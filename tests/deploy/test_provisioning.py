@@ -15,7 +15,7 @@ import redis.asyncio
 
 from services.access.mode import read_mode, store_mode
 from services.door.drafts import DraftStore, HandedOver
-from services.tools.operations.health.retired_secrets import RetiredSecrets, hash_passwords
+from services.tools.operations.keys.retired_secrets import RetiredSecrets, hash_passwords
 from services.tools.operations.provisioning.private_files import password_digest
 from services.tools.operations.provisioning.redis_users import (
     ROLES,

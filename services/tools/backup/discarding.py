@@ -18,7 +18,7 @@ from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseU
 from services.tools.backup.destination import DISCARDED
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
-from services.tools.operations.health.retired_secrets import RETIRED_FILE
+from services.tools.operations.keys.retired_secrets import RETIRED_FILE
 from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.recovery.committed_log import configured_commit_point
 from services.tools.operations.recovery.restore_log import running_services

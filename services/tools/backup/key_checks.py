@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.backup.manifest import check_files, read_keys_manifest
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
-from services.tools.operations.keys.checkpoint_key_file import load_current_signer
 from services.tools.operations.keys.door_key_files import DoorKeyFiles, public_key_in
+from services.tools.operations.recovery.checkpoint_key_file import load_current_signer
 from services.tools.operations.recovery.restore_log import KeyMismatchError
 from services.tools.operations.suggestions import operator_command
 from services.units.domain import JUDGE as UNITS

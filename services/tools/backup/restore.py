@@ -79,9 +79,8 @@ from services.tools.backup.witnesses import (
     query_witnesses,
 )
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
-from services.tools.operations.health.retired_secrets import TASK
-from services.tools.operations.keys.checkpoint_key_file import load_current_signer, store_log_keys
 from services.tools.operations.keys.log_key_trust import FormerKeyError
+from services.tools.operations.keys.retired_secrets import TASK
 from services.tools.operations.log.log_commands import (
     HOME,
     Fingerprint,
@@ -90,6 +89,10 @@ from services.tools.operations.log.log_commands import (
     RedisUrl,
     exit_on_error,
     parse_fingerprint_option,
+)
+from services.tools.operations.recovery.checkpoint_key_file import (
+    load_current_signer,
+    store_log_keys,
 )
 from services.tools.operations.recovery.committed_log import (
     configured_commit_point,

@@ -29,8 +29,8 @@ from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.key_checks import find_genesis_folder
 from services.tools.backup.manifest import InvalidBackupError
 from services.tools.operations.founding.new_log import PRIVATE, RECORD
-from services.tools.operations.health.retired_secrets import RETIRED_FILE
 from services.tools.operations.keys.door_key_files import FORMER_KEYS
+from services.tools.operations.keys.retired_secrets import RETIRED_FILE
 from thidua._language import both, concat, english
 from thidua.errors import RejectError
 from thidua.tlog.writing import sync_folders

@@ -23,7 +23,7 @@ from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_status import BackupStatus
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.tools.caretaker.own_thread import run_in_own_thread
-from services.tools.operations.health.retired_secrets import RetiredSecrets
+from services.tools.operations.keys.retired_secrets import RetiredSecrets
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua._language import Language
 from thidua.clock import WallClock

@@ -13,7 +13,7 @@ from services.archive import acknowledgements, check_results, restores, table_ch
 from services.archive.store import PUBLIC
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import NOTHING, Damage, NoIntactCopyError
-from services.tools.operations.keys.checkpoint_key_file import load_held_keys
+from services.tools.operations.recovery.checkpoint_key_file import load_held_keys
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both
 from thidua.errors import ThiduaError

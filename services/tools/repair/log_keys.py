@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import Damage
-from services.tools.operations.keys.checkpoint_key_file import load_held_keys
 from services.tools.operations.keys.log_key_trust import OutdatedKeysError, find_signing_key
+from services.tools.operations.recovery.checkpoint_key_file import load_held_keys
 from services.tools.operations.suggestions import Installation, Suggestion, with_commands
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both

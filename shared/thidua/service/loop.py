@@ -277,16 +277,23 @@ class DecisionLoop(Generic[S]):
             for read in chain:
                 batch = await self._decide_ahead(date_back(read, blocked.item.rx_ms))
                 if batch.entries or any(map(self._is_new_answer, batch.answers)):
-                    request = self._build_append_request(batch, self.offset, {})
-                    answer = await self._append_batch(request, [], ())
-                    if not isinstance(answer, Appended):
-                        if isinstance(answer, IdUsed):
-                            self.state.ids.add(answer.id_key)
-                        return False
-                    await self._apply_appended_batch(batch, answer.first)
-                    self._answered_ahead.update(one.hash for one in batch.answers)
-                    return True
+                    return await self._append_ahead(batch)
         return False
+
+    async def _append_ahead(self, batch: DecidedBatch[S]) -> bool:
+        """Try to append a batch without consuming the inbox, and return whether that succeeded."""
+        answer = await self.log.append(self._build_append_request(batch, self.offset, {}))
+        match answer:
+            case Appended(first=first):
+                await self._apply_appended_batch(batch, first)
+                self._answered_ahead.update(one.hash for one in batch.answers)
+            case Fenced(have=have):
+                self.offset = have
+            case IdUsed(id_key=used):
+                self.state.ids.add(used)
+            case _:
+                pass
+        return isinstance(answer, Appended)
 
     def _is_new_answer(self, answer: UnloggedResponse) -> bool:
         return answer.hash not in self._answered_ahead

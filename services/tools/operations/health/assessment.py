@@ -22,9 +22,9 @@ from services.tools.operations.health.backup_report import (
     Uncopied,
 )
 from services.tools.operations.health.key_changes import recent_key_changes
+from services.tools.operations.health.key_warnings import key_warnings
 from services.tools.operations.health.problems import Kind, Problem
 from services.tools.operations.health.readiness_words import with_vietnamese
-from services.tools.operations.health.retired_secrets import key_warnings
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import Language, both, concat, fill, in_language, join
 from thidua.clock import LOCAL, from_ms

@@ -15,9 +15,9 @@ import typer
 from services.archive.store import ArchiveLockedError, SealedLog
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import POLICY_FILE, SIGNING_SERVICES
-from services.tools.operations.health.retired_secrets import TASK, RetiredSecrets, hash_passwords
 from services.tools.operations.keys.door_key_files import public_key_in
-from services.tools.operations.keys.key_replacement import KeyReplacement
+from services.tools.operations.keys.retired_secrets import TASK, RetiredSecrets, hash_passwords
+from services.tools.operations.log.key_replacement import KeyReplacement
 from services.tools.operations.log.log_commands import (
     HOME,
     Fingerprint,

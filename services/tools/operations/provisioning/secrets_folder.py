@@ -26,7 +26,7 @@ from services.tools.operations.founding.new_log import (
     SIGNING_SERVICES,
     load_or_create_key,
 )
-from services.tools.operations.health.retired_secrets import RETIRED_FILE, forget_changed_passwords
+from services.tools.operations.keys.retired_secrets import RETIRED_FILE, forget_changed_passwords
 from services.tools.operations.provisioning.key_digests import DIGESTS_FILE, key_digests
 from services.tools.operations.provisioning.postgres_roles import create_roles_sql
 from services.tools.operations.provisioning.private_files import (

@@ -11,18 +11,18 @@ from typing import TYPE_CHECKING, Final
 
 from services.archive.signer import check_stored_notes, countersign_archive
 from services.tools.operations.founding.new_log import SIGNING_SERVICES, load_or_create_key
-from services.tools.operations.health.retired_secrets import RetiredSecrets, hash_passwords
-from services.tools.operations.keys.checkpoint_key_file import (
-    load_held_keys,
-    store_checkpoint_keys,
-    store_log_keys,
-)
 from services.tools.operations.keys.door_key_files import public_key_in
 from services.tools.operations.keys.log_key_trust import (
     Claim,
     choose_log_keys,
     find_signing_key,
     read_committed_claims,
+)
+from services.tools.operations.keys.retired_secrets import RetiredSecrets, hash_passwords
+from services.tools.operations.recovery.checkpoint_key_file import (
+    load_held_keys,
+    store_checkpoint_keys,
+    store_log_keys,
 )
 from services.tools.operations.recovery.restore_log import verify_for_restore
 from thidua._language import both
