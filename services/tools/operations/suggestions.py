@@ -44,7 +44,6 @@ class Suggestion(Enum):
     )
     LIST_PARKED = "parked list --from-database"
     REMOVE_STRAYS = "log remove-strays --yes"
-    REPLACE_KEYS = "log replace-keys --yes"
     SHOW_DELIVERIES = "notifications status"
     TEST_ALERTS = "alerts test"
     SHOW_FINDING = "alerts acknowledge"
@@ -100,9 +99,16 @@ class Installation:
 
     def repair_command(self, *options: str) -> str:
         """Return the line that runs ``thidua repair``. Under Compose a script also stops and starts Redis for it."""
+        return self._admin_command("repair", *options)
+
+    def replace_keys_command(self) -> str:
+        """Return the line that replaces the log's keys, for a start that has stopped."""
+        return self._admin_command("log", "replace-keys", "--yes")
+
+    def _admin_command(self, *words: str) -> str:
         if self.data is None:
-            return shlex.join([_COMPOSE_ADMIN, "repair", *options])
-        return shlex.join([self.program, "admin", "--data", self.data, "repair", *options])
+            return shlex.join([_COMPOSE_ADMIN, *words])
+        return shlex.join([self.program, "admin", "--data", self.data, *words])
 
 
 DIRECT: Final = Installation()

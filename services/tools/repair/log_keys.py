@@ -10,7 +10,7 @@ from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import Damage
 from services.tools.operations.keys.log_key_trust import OutdatedKeysError, find_signing_key
 from services.tools.operations.recovery.checkpoint_key_file import load_held_keys
-from services.tools.operations.suggestions import Installation, Suggestion, with_commands
+from services.tools.operations.suggestions import Installation, with_commands
 from services.tools.repair.stores import read_or_empty
 from thidua._language import both
 from thidua.errors import StopError, ThiduaError
@@ -31,7 +31,7 @@ class ReplacementUnfinishedError(StopError):
                 "việc thay khóa của sổ chưa xong", "the replacement of the log's key is unfinished"
             )
         )
-        command = installation.command(Suggestion.REPLACE_KEYS)
+        command = installation.replace_keys_command()
         self.remedy = with_commands(both("Hãy chạy:", "Run:"), command)
 
 

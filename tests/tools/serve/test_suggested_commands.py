@@ -157,7 +157,9 @@ def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warn
                 assert "/backups/2" not in line, "the original is no copy"
                 succeeded(paste(fill_in(line, folder), served))
                 pasted.append(line.strip())
-    assert "warning" not in succeeded(served.admin("status"))
+    # No command of the operator's gives the authority a second person.
+    [warning] = json.loads(succeeded(served.admin("status", "--json")))["warnings"]
+    assert "only one key" in warning
     assert (served.folder / "sao-luu").exists()
     for suggestion in Suggestion:
         if (command := installation.command(suggestion)) not in pasted:

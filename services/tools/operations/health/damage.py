@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.suggestions import FOLDER, Suggestion, with_commands
+from services.tools.operations.suggestions import FOLDER, with_commands
 from thidua._language import both, concat, join
 from thidua.errors import StopError
 
@@ -62,7 +62,7 @@ class DamagedDataError(StopError):
         if any(item.needs_keys for item in found):
             place = " (deploy/backup-keys)" if installation.is_compose else ""
             advice += concat(f"\n{FOLDER}: ", both("bản sao khóa", "your copy of the keys"), place)
-            command = installation.command(Suggestion.REPLACE_KEYS)
+            command = installation.replace_keys_command()
             without_copy = both(
                 "Nếu khóa của dịch vụ không còn bản sao nào, hãy thay khóa:",
                 "If no copy has a service's key, replace the keys:",
