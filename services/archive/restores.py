@@ -89,13 +89,14 @@ class RestoreTracker:
     def _is_announced(self, position: int) -> bool:
         if position not in self._announced:
             files, after = self._archive.tile_folder(), self._searched_until.get(position, position)
-            if after < files.size and position in _announced_positions(files.entries(after)):
+            if after < files.size and position in announced_positions(files.entries(after)):
                 self._announced.add(position)
             self._searched_until[position] = max(after, files.size)
         return position in self._announced
 
 
-def _announced_positions(entries: Iterator[tuple[int, bytes]]) -> Iterator[int]:
+def announced_positions(entries: Iterator[tuple[int, bytes]]) -> Iterator[int]:
+    """Yield the last position that was kept by each restore that *entries* record."""
     for position, raw in entries:
         entry = read_entry(position, raw)
         if entry.is_recorded and type_of(payload_of(entry.jws or b"")) in _RESTORE_TYPES:

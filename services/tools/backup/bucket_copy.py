@@ -12,7 +12,6 @@ from __future__ import annotations
 import hashlib
 from contextlib import suppress
 from itertools import islice
-from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Final
 
 from pydantic import TypeAdapter, ValidationError
@@ -24,6 +23,7 @@ from services.tools.backup.manifest import (
     MANIFEST,
     InvalidBackupError,
     check_files,
+    check_paths,
     parse_manifest,
     read_manifest,
 )
@@ -176,10 +176,19 @@ class BackupBucket:
         """Delete all backups of a series."""
         self.delete(series, [name for name in self.names() if name.series == series])
 
+    def read_file(self, name: BackupName, file: ManifestFile) -> bytes:
+        """Return one of a backup's files, unchecked; raise ``InvalidBackupError`` if it is missing."""
+        content = self._bucket.read(_object_name(name.series, file))
+        if content is None:
+            raise InvalidBackupError(
+                file.path, f"sha256 {file.sha256}", both("không có", "is missing")
+            )
+        return content
+
     def fetch(self, name: BackupName, target: Path) -> tuple[Manifest, str]:
         """Download a backup to the new folder *target*, atomically; return its manifest and the manifest's SHA-256."""
         manifest = self.read_manifest(name)
-        _check_paths(manifest.files)
+        check_paths(manifest.files)
         # A running machine may delete an extra backup within minutes, but later ones keep its evidence.
         files = sorted(manifest.files, key=lambda file: file.path.startswith(CONTENTS))
         with AtomicFolderWriter(target) as draft:
@@ -249,11 +258,3 @@ def _read_local_manifest(local: Path | None, name: BackupName) -> Manifest | Non
 
 def _object_name(series: str, file: ManifestFile) -> str:
     return f"files/{series}/{file.sha256}"
-
-
-def _check_paths(files: Iterable[ManifestFile]) -> None:
-    """Refuse a manifest that would make the download write outside its folder."""
-    for file in files:
-        path = PurePosixPath(file.path)
-        if path.is_absolute() or ".." in path.parts or not path.parts or "\0" in file.path:
-            raise InvalidBackupError(MANIFEST, "a path inside the backup", ascii(file.path))

@@ -102,7 +102,7 @@ def complete_evidence(
         if backup is not None:
             for content in (backup / EVIDENCE / "files").glob("*/*"):
                 if content.name in missing:
-                    for record in (backup / EVIDENCE / "uses" / content.name).glob("*.json"):
+                    for record in (backup / EVIDENCE / "uses" / content.name).glob("[!.]*.json"):
                         store_upload(store, FileUsageRecord.from_json(record.read_bytes()), content)
                         missing.discard(content.name)
     return len(listed - missing), tuple(sorted(missing))

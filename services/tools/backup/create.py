@@ -36,6 +36,7 @@ from services.reporting.fingerprint import fingerprints_of_snapshot, is_built_by
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
+from services.tools.backup.added_files import list_own_files
 from services.tools.backup.atomic_folder import INDEPENDENT, AtomicFolderWriter, DiskUse
 from services.tools.backup.evidence_copy import EvidenceBackupCopier, evidence_recorded_as_stored
 from services.tools.backup.manifest import (
@@ -312,12 +313,12 @@ def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     stored with them. Raises the same errors as :func:`create_backup`.
     """
     with AtomicFolderWriter(target) as draft:
-        for path in sorted(source.rglob("*")):
+        for path in list_own_files(source):
             # Secrets that were restored by copying such a folder still contain its manifest.
             is_derived = path in (source / MANIFEST, source / SUM) or path.is_relative_to(
                 source / MOUNTS
             )
-            if path.is_file() and not is_derived and path.name != FOLDER_CONFIRMATION:
+            if not is_derived and path.name != FOLDER_CONFIRMATION:
                 draft.copy(path, path.relative_to(source).as_posix())
         manifest = KeysManifest(
             origin=origin, made=format_instant(WallClock().now()), files=draft.files

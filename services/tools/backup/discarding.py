@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import asyncio
-import shutil
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
-from sqlalchemy import MetaData
 
 from services.archive.store import SealedLog
 from services.door.evidence.settings import COMMIT_POINT_FOLDER
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
 from services.tools.backup.destination import DISCARDED
+from services.tools.backup.stored_data import delete_files_and_read_models, delete_from_redis
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import POLICY_FILE, RECORD
 from services.tools.operations.keys.retired_secrets import RETIRED_FILE
@@ -183,11 +182,10 @@ async def _discard_log(
             raise StillRunningError(running)
         if remove:
             # Delete from Redis last, so that an interrupted run can be completed by repeating the command.
-            await asyncio.to_thread(_delete_stored_data, settings)
+            await delete_files_and_read_models(settings)
             if commit_point is not None:
                 await asyncio.to_thread(_delete_commit_point, commit_point)
-            async for name in client.scan_iter(match=f"{log.names.prefix}*", count=PAGE):
-                await client.delete(name)
+            await delete_from_redis(log)
         return contents
     finally:
         await client.aclose()
@@ -235,29 +233,6 @@ def _delete_commit_point(commit_point: CommitPoint) -> None:
     batches = sorted(bucket.names("log/"), reverse=True)
     for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, CLOSED, IDENTITY):
         bucket.delete(name)
-
-
-def _delete_stored_data(settings: BackupSettings) -> None:
-    """Delete the read models, the archive, the evidence files and the mail addresses, keeping their folders."""
-    if (engine := settings.open_database()) is not None:
-        try:
-            tables = MetaData()
-            tables.reflect(engine)
-            tables.drop_all(engine)
-        finally:
-            engine.dispose()
-    for folder in (
-        settings.archive_dir,
-        settings.local_evidence_folder,
-        settings.notifications_dir,
-    ):
-        if not (folder and folder.is_dir()):
-            continue
-        for path in folder.iterdir():
-            if path.is_dir():
-                shutil.rmtree(path)
-            else:
-                path.unlink()
 
 
 def move_keys_aside(home: Path) -> Path:

@@ -8,17 +8,16 @@ exceed a container's memory, and a slower machine may refuse the file.
 from __future__ import annotations
 
 import io
-import os
 import tarfile
 from contextlib import contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final
 from unicodedata import normalize
 
 from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.create import back_up_keys
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
+from services.tools.backup.scratch import folder_for_keys
 from thidua._language import both, english
 from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import typed_passphrase
@@ -31,7 +30,6 @@ if TYPE_CHECKING:
 
 ENCRYPTED_KEYS: Final = "keys.tar.gpg"
 MIN_PASSPHRASE_LENGTH: Final = 20
-_MEMORY_FOLDER: Final = "/dev/shm"  # noqa: S108 - only the parent of a private temporary folder
 
 
 class PassphraseError(RejectError):
@@ -46,7 +44,7 @@ def write_encrypted_copy(source: Path, target: Path, origin: str) -> KeysManifes
 
     with AtomicFolderWriter(target) as draft:
         passphrase = _ask_new_passphrase(target)
-        with _private_folder() as folder:
+        with folder_for_keys() as folder:
             manifest = back_up_keys(source, folder / "keys", origin)
             packed = _pack(folder / "keys")
         draft.write(ENCRYPTED_KEYS, encrypt(packed, passwords=[passphrase], armor=False))
@@ -70,7 +68,7 @@ def open_keys_copy(copy: Path) -> Iterator[Path]:
         packed = decrypt(path.read_bytes(), passwords=[passphrase]).bytes
     except RuntimeError:
         raise PassphraseError(f"{copy}: " + both("sai câu mật khẩu", "wrong passphrase")) from None
-    with _private_folder() as folder:
+    with folder_for_keys() as folder:
         try:
             _unpack(packed or b"", folder)
         except tarfile.TarError as error:
@@ -94,14 +92,6 @@ def _ask_new_passphrase(target: Path) -> str:
     if normalize("NFC", repeated) != passphrase:
         raise PassphraseError(both("hai lần nhập khác nhau", "the two passphrases differ"))
     return passphrase
-
-
-@contextmanager
-def _private_folder() -> Iterator[Path]:
-    """Yield a temporary folder, in memory where the system has such a place, so that no plain key reaches a disk."""
-    parent = _MEMORY_FOLDER if os.access(_MEMORY_FOLDER, os.W_OK) else None
-    with TemporaryDirectory(prefix="thidua-keys-", dir=parent) as name:
-        yield Path(name).resolve()
 
 
 def _pack(folder: Path) -> bytes:

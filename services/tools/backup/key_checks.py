@@ -85,10 +85,14 @@ def find_genesis_folder(keys: Path) -> Path:
 
 
 def check_keys(
-    copy: Path | None, home: Path, restoration: LogToRestore, log_keys: Sequence[NoteKey]
+    copy: Path | None,
+    home: Path,
+    restoration: LogToRestore,
+    log_keys: Sequence[NoteKey],
+    root_key: Path | None = None,
 ) -> CheckedKeys:
     """
-    Check the private keys in a *copy* of the keys, or else those in *home*, against the log.
+    Check the private keys in a *copy* of the keys, or else those in *home*, and a *root_key* from elsewhere against the log.
 
     Raises :class:`KeyMismatchError` for a key of another log, and ``InvalidBackupError`` for a damaged copy.
     """
@@ -110,10 +114,11 @@ def check_keys(
     signer = load_current_signer(folder, log_keys)
     if not _check_door_key(DoorKeyFiles(folder), restoration, may_be_new=may_be_new):
         warnings.append(_INACTIVE_DOOR_KEY)
-    root = restoration.load_root_key(folder / "root.pem")
-    if root is None and (folder / "root.pem").exists():
+    root_key = root_key or folder / "root.pem"
+    root = restoration.load_root_key(root_key)
+    if root is None and root_key.exists():
         warnings.append(_INACTIVE_ROOT_KEY)
-    if root is not None and root.verifying_key.spki != public_key_in(folder / "root.pem"):
+    if root is not None and root.verifying_key.spki != public_key_in(root_key):
         warnings.append(_FORMER_ROOT_KEY)
     names = (f"{service}.pem" for service in SIGNING_SERVICES)
     missing = [name for name in names if not (folder / name).exists()]

@@ -6,18 +6,19 @@ import hashlib
 import os
 import re
 import stat
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from services.access.mode import Mode
-from thidua._language import both, english
+from services.tools.backup.added_files import is_added
+from thidua._language import both, concat, english, join
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterator
+    from collections.abc import Container, Iterable, Iterator
 
 ARCHIVE: Final = "archive"
 MANIFEST: Final = "manifest.json"
@@ -37,20 +38,22 @@ class InvalidBackupError(ArchiveFaultError):
 
 
 class UnlistedFileError(InvalidBackupError):
-    """A backup or a copy of the keys contains a file that its manifest does not list."""
+    """A backup or a copy of the keys contains files that its manifest does not list."""
 
     remedy = both(
-        "Hãy chuyển tệp đó ra ngoài thư mục rồi chạy lại.",
-        "Move that file out of the folder and try again.",
+        "Hãy chuyển các tệp đó ra ngoài thư mục rồi chạy lại.",
+        "Move those files out of the folder and try again.",
     )
 
-    def __init__(self, path: str) -> None:
-        super().__init__(path, f"a file listed in {MANIFEST}", "an extra file")
+    def __init__(self, *paths: str) -> None:
+        super().__init__(paths[0], f"a file listed in {MANIFEST}", "an extra file")
+        self.paths = paths
 
     def __str__(self) -> str:
-        return f"{self.where}: " + both(
+        fault = both(
             f"tệp thừa, không có trong {MANIFEST}", f"an extra file that {MANIFEST} does not list"
         )
+        return join("\n", (concat(f"{path}: ", fault) for path in self.paths))
 
 
 class _StrictModel(BaseModel):
@@ -162,8 +165,9 @@ def check_files(folder: Path, files: list[ManifestFile], unread: Container[str] 
     """
     Check that *folder* contains exactly *files*, each with the listed size and hash.
 
-    Raises :class:`InvalidBackupError` naming the first file that differs, is missing or is not listed. A path
-    that points outside the folder counts as missing. Of the paths in *unread*, only the size is checked.
+    Raises :class:`InvalidBackupError` naming the first file that differs or is missing, or all that are not
+    listed, except those that a NAS or a desktop adds. A path that points outside the folder counts as missing.
+    Of the paths in *unread*, only the size is checked.
     """
     listed = {file.path for file in files}
     if len(listed) != len(files):
@@ -175,8 +179,8 @@ def check_files(folder: Path, files: list[ManifestFile], unread: Container[str] 
     present = set(_list_files(folder)) - {MANIFEST, SUM}
     for path in sorted(listed - present):
         raise InvalidBackupError(path, both("tệp này", "this file"), both("không có", "is missing"))
-    for path in sorted(present - listed):
-        raise UnlistedFileError(path)
+    if extra := sorted(path for path in present - listed if not is_added(Path(path))):
+        raise UnlistedFileError(*extra)
     for file in files:
         if file.path in unread and (folder / file.path).stat().st_size == file.bytes:
             continue
@@ -185,6 +189,14 @@ def check_files(folder: Path, files: list[ManifestFile], unread: Container[str] 
             raise InvalidBackupError(
                 file.path, f"{file.bytes} bytes, sha256 {file.sha256}", f"{size} bytes, {digest}"
             )
+
+
+def check_paths(files: Iterable[ManifestFile]) -> None:
+    """Refuse a manifest that would make a copy of its files write outside its folder."""
+    for file in files:
+        path = PurePosixPath(file.path)
+        if path.is_absolute() or ".." in path.parts or not path.parts or "\0" in file.path:
+            raise InvalidBackupError(MANIFEST, "a path inside the backup", ascii(file.path))
 
 
 def size_and_sha256(path: Path) -> tuple[int, str]:
@@ -230,7 +242,7 @@ def _list_files(folder: Path) -> Iterator[str]:
             mode = path.lstat().st_mode
             if stat.S_ISREG(mode):
                 yield relative
-            elif not stat.S_ISDIR(mode):
+            elif not stat.S_ISDIR(mode) and not is_added(Path(relative)):
                 raise InvalidBackupError(
                     relative,
                     both("tệp", "a plain file"),

@@ -71,12 +71,18 @@ from services.tools.backup.restore_files import (
     restore_subscriptions,
 )
 from services.tools.backup.restored_access import restored_mode
+from services.tools.backup.unfinished_restore import (
+    begin_restore,
+    clear_unfinished_restore,
+    finish_restore,
+)
 from services.tools.backup.witnesses import (
     EntriesLostError,
     WitnessesUnreachableError,
     WitnessResponses,
     check_no_entries_lost,
     query_witnesses,
+    read_witnesses,
 )
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
 from services.tools.operations.keys.log_key_trust import FormerKeyError
@@ -122,8 +128,9 @@ from thidua.tlog.tiles import TileFolder
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
+    from services.tools.backup.manifest import Manifest
     from thidua.tlog.notes import NoteSigner
 
 Reason = Annotated[
@@ -261,8 +268,16 @@ def run_restore(
     as_json: bool,
     accept_former_key: bool = False,
     fingerprint: str | None = None,
-) -> None:
-    """Restore an empty system from a *backup*, from the commit point, or from both, and print the result."""
+    root_key: Path | None = None,
+    is_rehearsal: bool = False,
+    report: Callable[[dict[str, Any]], Iterable[str]] | None = None,
+) -> dict[str, Any]:
+    """
+    Restore an empty system from a *backup*, from the commit point, or from both, and print and return the result.
+
+    *root_key* is a file that is not among the keys in *home*. A rehearsal only reads the commit point and the
+    witnesses, and a longer log there does not stop it.
+    """
     if backup is not None or accept_loss:
         reason = validate_reason(reason)
     with ExitStack() as stack:
@@ -299,12 +314,7 @@ def run_restore(
             restoration, snapshot = checked.restoration, checked.beyond
             if commit_point is None:
                 newer_backup = describe_newer_backup(backup, checked.manifest)
-            is_continued = LATER_ENTRIES_COMMITTED in checked.manifest.absent
-            if is_continued and commit_point is None and not accept_loss:
-                raise NotRestoredError(
-                    "sổ này có điểm chốt giữ các mục sau bản sao lưu: hãy đặt THIDUA_COMMIT_POINT_URL; kho đã mất thì dùng --accept-loss",
-                    "this log's later entries are in its commit point: set THIDUA_COMMIT_POINT_URL, or use --accept-loss if the bucket is lost",
-                )
+                _check_not_continued(checked.manifest, accept_loss=accept_loss)
         # Keys without a genesis record belong to no log: Compose makes them for one that is yet to be set up.
         own = home if trust.record is None else make_draft()
         key_folder = (own if keys is None else genesis_folder) / "keys"
@@ -312,9 +322,16 @@ def run_restore(
         _countersign_if_former(restoration, trust, signer, make_draft())
         if commit_point is not None:
             position = restoration.kept.position
-            _read_commit_point(commit_point, restoration, signer, key_folder, make_draft())
+            _read_commit_point(
+                commit_point,
+                restoration,
+                signer,
+                key_folder,
+                make_draft(),
+                is_rehearsal=is_rehearsal,
+            )
             snapshot = without_logged_events(snapshot, restoration, position)
-        checked_keys = check_keys(keys, own, restoration, trust.log_keys)
+        checked_keys = check_keys(keys, own, restoration, trust.log_keys, root_key)
         if not restoration.can_complete_append(key_folder):
             restoration, snapshot = undo_incomplete_append(
                 restoration, snapshot, trust.backup_policy, make_draft()
@@ -332,7 +349,7 @@ def run_restore(
         )
         plan = _RestorePlan(
             backup,
-            commit_point,
+            None if is_rehearsal else commit_point,
             restoration,
             snapshot,
             trust,
@@ -346,6 +363,7 @@ def run_restore(
             is_closed,
             missing_evidence,
             decision.mode,
+            is_rehearsal,
         )
         # Keep the services' log output out of the command's result.
         with (
@@ -367,13 +385,23 @@ def run_restore(
         "access_notice": decision.notice(_OPEN) if decision.reason else None,
         **result,
     }
-    show(document, _format_report(document), as_json=as_json)
+    show(document, (report or _format_report)(document), as_json=as_json)
     if newer_backup is not None:
         note(newer_backup)
+    return document
 
 
 def _temporary_folder(stack: ExitStack) -> Path:
     return Path(stack.enter_context(TemporaryDirectory()))
+
+
+def _check_not_continued(manifest: Manifest, *, accept_loss: bool) -> None:
+    """Refuse to restore a backup without the commit point that has its later entries, unless a loss is accepted."""
+    if LATER_ENTRIES_COMMITTED in manifest.absent and not accept_loss:
+        raise NotRestoredError(
+            "sổ này có điểm chốt giữ các mục sau bản sao lưu: hãy đặt THIDUA_COMMIT_POINT_URL; kho đã mất thì dùng --accept-loss",
+            "this log's later entries are in its commit point: set THIDUA_COMMIT_POINT_URL, or use --accept-loss if the bucket is lost",
+        )
 
 
 def _check_closed(commit_point: CommitPoint | None, *, accept_loss: bool) -> bool:
@@ -410,6 +438,8 @@ def _read_commit_point(
     signer: NoteSigner | None,
     keys: Path,
     folder: Path,
+    *,
+    is_rehearsal: bool,
 ) -> None:
     if signer is None and not restoration.archived_entry_count:
         path = keys / CHECKPOINT_KEY
@@ -417,7 +447,8 @@ def _read_commit_point(
             f"cần khóa {path} để niêm phong lại sổ; hãy nêu --keys, hoặc khôi phục một bản sao lưu",
             f"the key {path} is needed to seal the log again; give --keys, or restore a backup",
         )
-    commit_point.probe()
+    if not is_rehearsal:
+        commit_point.probe()
     if signer is None:
         add_commit_point(commit_point, restoration)
     else:
@@ -441,6 +472,7 @@ class _RestorePlan:
     is_closed: bool
     missing_evidence: tuple[str, ...]
     access: Mode
+    is_rehearsal: bool
 
     async def run(self) -> dict[str, Any]:
         client = new_client(self.settings.redis_url.get_secret_value())
@@ -456,6 +488,7 @@ class _RestorePlan:
                 self.home,
                 self.settings.notifications_dir,
             )
+            await clear_unfinished_restore(log, self.settings)
             await check_empty(target)
             answers, is_confirmed = await self._check_witnesses()
             self._write_keys()
@@ -465,8 +498,10 @@ class _RestorePlan:
             may_have_lost = self.commit_point is None or self.is_closed or not is_confirmed
             if may_have_lost:
                 self._add_final_entries(now_ms)
+            begin_restore(target.archive, self.restoration.kept.position)
             result = self._write_files(target)
             await self._write_redis(log, now_ms)
+            finish_restore(target.archive)
             return {
                 "may_have_lost": may_have_lost,
                 "announced": may_have_lost and self.checked_keys.root is not None,
@@ -496,9 +531,10 @@ class _RestorePlan:
     async def _check_witnesses(self) -> tuple[WitnessResponses, bool]:
         """Return the witnesses' responses, and whether they rule out a loss. Raise unless they do or a loss is accepted."""
         ours = self.restoration.kept.position
-        answers = await query_witnesses(
-            self.restoration.files.folder.parent, self.trust.policy, ours
-        )
+        backup = self.restoration.files.folder.parent
+        if self.is_rehearsal:
+            return await read_witnesses(backup, self.trust.policy, ours), False
+        answers = await query_witnesses(backup, self.trust.policy, ours)
         try:
             check_no_entries_lost(answers, self.trust.policy, ours)
         except (EntriesLostError, WitnessesUnreachableError) as error:
@@ -524,7 +560,8 @@ class _RestorePlan:
     def _write_files(self, target: RestoreTarget) -> dict[str, Any]:
         """Write the evidence, the subscriptions, the archive and the read models."""
         evidence, missing = 0, self.missing_evidence
-        if (address := self.settings.commit_point_evidence_address) is not None:
+        address = self.settings.commit_point_evidence_address
+        if address is not None and self.commit_point is not None:
             evidence, missing = complete_evidence(address, self.restoration, self.backup)
         elif self.backup is not None and target.evidence is not None:
             evidence = restore_evidence(self.backup, target.evidence)
@@ -549,8 +586,8 @@ class _RestorePlan:
         await restore_pending_events(log, self.snapshot)
 
 
-def _format_report(result: dict[str, Any]) -> Iterator[str]:
-    yield both("ĐÃ KHÔI PHỤC", "RESTORED") + f"   {result['folder'] or result['commit_point']}"
+def format_contents(result: dict[str, Any]) -> Iterator[str]:
+    """Describe the log that a restore has written, and what it lacks."""
     yield labelled(both("sổ", "log"), 28, result["origin"])
     yield labelled(both("mã nhận dạng", "fingerprint"), 28, result["key_fingerprint"])
     yield labelled(both("vị trí", "position"), 28, result["position"])
@@ -571,6 +608,11 @@ def _format_report(result: dict[str, Any]) -> Iterator[str]:
         if names:
             yield label + f": {', '.join(names)}"
     yield from format_key_findings(result["missing_keys"], result["key_warnings"])
+
+
+def _format_report(result: dict[str, Any]) -> Iterator[str]:
+    yield both("ĐÃ KHÔI PHỤC", "RESTORED") + f"   {result['folder'] or result['commit_point']}"
+    yield from format_contents(result)
     if result["former_key"]:
         repeat = both(
             "bản này có trước lần thay khóa: hãy làm lại các việc thu hồi và thay khóa sau đó, trước khi mở lại trang web",

@@ -23,6 +23,7 @@ from services.reporting.database import generations as generations_table
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.rebuild import rebuild
 from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.tools.backup.added_files import list_own_files
 from services.tools.backup.checking import read_log_page
 from services.tools.backup.create import SUBSCRIPTIONS
 from services.tools.backup.evidence_copy import EVIDENCE
@@ -94,7 +95,7 @@ def restore_keys(keys: Path, home: Path) -> None:
     source = find_genesis_folder(keys)
     wanted = [
         path
-        for path in source.rglob("*")
+        for path in list_own_files(source)
         if path.suffix == ".pem" or path.name in (RECORD, FORMER_KEYS, RETIRED_FILE)
     ]
     for path in wanted:
@@ -105,7 +106,7 @@ def restore_keys(keys: Path, home: Path) -> None:
         destination = home / path.relative_to(source)
         destination.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not destination.exists():
-            _copy_file(path, destination, PRIVATE)
+            copy_file(path, destination, PRIVATE)
     if wanted:
         chown_to_folder_owner(home)
 
@@ -138,7 +139,7 @@ def restore_archive(restoration: LogToRestore, backup: Path | None, folder: Path
         (folder / PUBLIC).rmdir()
     draft.rename(folder / PUBLIC)
     if backup is not None and (backup / RESTORES).exists():
-        _copy_file(backup / RESTORES, folder / RESTORES, PUBLIC_FILE_MODE)
+        copy_file(backup / RESTORES, folder / RESTORES, PUBLIC_FILE_MODE)
     sync_folders([folder])
     chown_to_folder_owner(folder)
 
@@ -179,16 +180,16 @@ def _evidence_folders(evidence: Path | None) -> Iterator[Path]:
 
 def copy_tree(source: Path, target: Path, mode: int) -> int:
     """Copy a folder's files, sync them to disk, and return their number."""
-    files = [path for path in sorted(source.rglob("*")) if path.is_file()]
+    files = list_own_files(source)
     for path in files:
         destination = target / path.relative_to(source)
         destination.parent.mkdir(parents=True, exist_ok=True)
-        _copy_file(path, destination, mode)
+        copy_file(path, destination, mode)
     sync_folders({(target / path.relative_to(source)).parent for path in files})
     return len(files)
 
 
-def _copy_file(source: Path, target: Path, mode: int) -> None:
+def copy_file(source: Path, target: Path, mode: int) -> None:
     """Copy a file atomically, through a temporary name."""
     draft = target.with_name(f"{target.name}.part")
     draft.touch(mode=PRIVATE)

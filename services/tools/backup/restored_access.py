@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from dotenv import dotenv_values
 
 from services.access.mode import ACCESS, Mode, ModeDecision, decide_mode, read_mode
+from services.tools.backup.added_files import list_own_files
 from services.tools.backup.create import CONFIGURATION
 from services.tools.backup.manifest import read_manifest
 
@@ -41,7 +42,7 @@ def _stated_mode(backup: Path, position: int) -> Mode | None:
 
 def _configured_mode(backup: Path) -> Mode | None:
     """Return the mode in the backup's settings files, which is all that release 0.3.0 recorded."""
-    files = (backup / CONFIGURATION).glob("*.env")
+    files = (file for file in list_own_files(backup / CONFIGURATION) if file.name.endswith(".env"))
     modes = {dotenv_values(file, encoding="utf-8-sig").get(ACCESS) for file in files}
     if "members" in modes:
         return "members"

@@ -6,13 +6,15 @@ It asks the witnesses, which are independent servers that keep track of the log'
 
 from __future__ import annotations
 
+import base64
 from contextlib import suppress
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 import httpx
 
-from services.archive.cosigning import WitnessPoller
+from services.archive.cosigning import RESPONSE_TIMEOUT_SECONDS, WitnessPoller
 from services.archive.store import SealedLog
 from thidua._language import both, concat, english
 from thidua._network import AsyncTransport
@@ -108,6 +110,30 @@ async def query_witnesses(
     beyond = {name: seen for name, seen in poller.ahead.items() if seen > size}
     silent = policy.witnesses.keys() - set(vouching) - within - beyond.keys()
     return WitnessResponses(tuple(sorted(vouching)), beyond, tuple(sorted(silent)))
+
+
+async def read_witnesses(backup: Path, policy: Policy, size: int) -> WitnessResponses:
+    """Ask the witnesses how many entries they have seen, without changing them. None can vouch that way."""
+    checkpoint = SealedLog(backup).checkpoint()
+    seen: dict[str, int] = {}
+    if checkpoint is not None:
+        # No proof can follow the size 0, so a witness refuses this, and says its own size unless that is 0.
+        proof = base64.b64encode(checkpoint.root).decode()
+        request = f"old 0\n{proof}\n\n{checkpoint.only([checkpoint.origin]).note}"
+        async with httpx.AsyncClient(transport=AsyncTransport()) as client:
+            for name, url in policy.urls.items():
+                with suppress(httpx.HTTPError, ValueError):
+                    response = await client.post(
+                        f"{url.rstrip('/')}/add-checkpoint",
+                        content=request,
+                        timeout=RESPONSE_TIMEOUT_SECONDS,
+                    )
+                    if response.status_code == HTTPStatus.CONFLICT:
+                        seen[name] = int(response.text)
+                    elif response.status_code == HTTPStatus.UNPROCESSABLE_ENTITY:
+                        seen[name] = 0
+    beyond = {name: entries for name, entries in seen.items() if entries > size}
+    return WitnessResponses((), beyond, tuple(sorted(policy.witnesses.keys() - seen.keys())))
 
 
 def check_no_entries_lost(answers: WitnessResponses, policy: Policy, size: int) -> None:

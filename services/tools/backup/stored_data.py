@@ -1,0 +1,52 @@
+"""Deleting what a log has stored on this machine. The keys, the backups and the vault are kept."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import MetaData
+
+if TYPE_CHECKING:
+    from collections.abc import Container
+    from pathlib import Path
+
+    from services.tools.backup.commands import BackupSettings
+    from thidua.log.redis_log import RedisLog
+
+_PAGE: Final = 1000
+
+
+async def delete_files_and_read_models(
+    settings: BackupSettings, kept: Container[Path] = ()
+) -> None:
+    """Delete the read models, the archive, the evidence files and the mail addresses, keeping their folders."""
+    await asyncio.to_thread(_delete_stored_data, settings, kept)
+
+
+async def delete_from_redis(log: RedisLog) -> None:
+    async for name in log.client.scan_iter(match=f"{log.names.prefix}*", count=_PAGE):
+        await log.client.delete(name)
+
+
+def _delete_stored_data(settings: BackupSettings, kept: Container[Path]) -> None:
+    if (engine := settings.open_database()) is not None:
+        try:
+            tables = MetaData()
+            tables.reflect(engine)
+            tables.drop_all(engine)
+        finally:
+            engine.dispose()
+    for folder in (
+        settings.archive_dir,
+        settings.local_evidence_folder,
+        settings.notifications_dir,
+    ):
+        if not (folder and folder.is_dir()):
+            continue
+        for path in folder.iterdir():
+            if path.is_dir():
+                shutil.rmtree(path)
+            elif path not in kept:
+                path.unlink()
