@@ -655,6 +655,40 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
+  # Run by deploy/admin recover. Unlike the operator's container, it starts before any secret exists.
+  recovery:
+    <<: *guarded
+    profiles: [recovery]
+    image: ${THIDUA_IMAGE:-thidua:dev}
+    pull_policy: never
+    restart: "no"
+    init: true
+    user: "0:0"
+    cap_add: [CHOWN, DAC_OVERRIDE]
+    entrypoint: [thidua, recover]
+    environment:
+      THIDUA_EVIDENCE_BUCKET: ${THIDUA_EVIDENCE_BUCKET:-}
+      THIDUA_EVIDENCE_ENDPOINT: ${THIDUA_EVIDENCE_ENDPOINT:-}
+      THIDUA_ARCHIVE_DIR: /archive
+      THIDUA_EVIDENCE_FOLDER: /evidence
+      THIDUA_NOTIFICATIONS_DIR: /notifications
+      THIDUA_VAULT_URL: sqlite:////vault/vault.sqlite3
+      THIDUA_INSIDE_COMPOSE: "true"
+      TMPDIR: /var/tmp
+    volumes:
+      - archive:/archive
+      - evidence:/evidence
+      - notifications:/notifications
+      - vault:/vault
+      - ${THIDUA_SECRETS:-./secrets}:/secrets
+      - .:/deploy:ro
+      - /var/tmp
+    tmpfs: ["/tmp:size=64m,mode=1777", /run/secrets]
+    networks: [backend, database, edge]
+    mem_limit: ${THIDUA_MEMORY:-512m}
+    pids_limit: 64
+    healthcheck: {disable: true}
+
   # Optional (COMPOSE_PROFILES=monitoring): metrics and alerts. It only reads from the services.
   prometheus:
     <<: *guarded

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from tests.deploy.steps import Steps
 
 PASSPHRASE: Final = "seven words that nobody would ever guess"
+ROOT_KEY: Final = "deploy/secrets/founding/keys/root.pem"
 NEW_CERTIFICATE: Final = (
     "openssl req -x509 -newkey rsa:2048 -noenc -days 90 -subj /CN=localhost "
     "-addext subjectAltName=DNS:localhost -keyout private.pem -out chain.pem"
@@ -52,21 +53,38 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         )
         old.run(f"{COMPOSE} down --volumes")
         new = Checkout.clone(stack, "new")
+        # Another address than the one to which a recovery keeps the site.
         new.run(
-            "mkdir KEYS && sudo cat ../old/deploy/backup-keys/khoa/keys.tar.gpg"
-            f" | gpg --batch --no-autostart --passphrase '{PASSPHRASE}' --decrypt | tar -x -C KEYS"
+            "mkdir ../usb && sed '/^TLS_ADDRESS=/s/=.*/=127.0.0.2/' ../old/deploy/.env > ../usb/thidua.env"
         )
-        new.run("sudo cp -a ../old/deploy/backups/????-??-?? BACKUP")
-        lines = find_command("sudo cp -a KEYS").splitlines()
-        new.run("\n".join(line for line in lines if not line.endswith("# only from a bucket")))
-        new.run(find_command("deploy/admin restore "))
+        new.run(
+            "rm deploy/.env && sudo cp -a ../old/deploy/backup-keys/khoa ../usb/khoa-2026-11-25"
+        )
+        command = find_command("deploy/admin recover ").strip()
+        command = command.replace("/mnt/usb", "../usb").replace("/mnt/nas", "../old/deploy/backups")
+        rehearsed = new.run(f"{command} --rehearse <<< '{PASSPHRASE}'")
+        require("RESTORED AS A TEST" in rehearsed, rehearsed)
+        left = new.run("docker volume ls && docker ps --all && ls -A deploy")
+        require(stack.project not in left and ".env\n" not in left, left)
+        steps_left = new.run(f"{command} <<< '{PASSPHRASE}\ny'")
         require(new.entries()[:-1] == entries, "the restored log differs")
+        _check_closed(new, steps_left)
+        require("root.pem" not in new.run("sudo find deploy/secrets"), "the root key is left")
+        new.run(f"sudo cp -a ../old/{ROOT_KEY} {ROOT_KEY}")
         new.register_unit("DVB")
         notes.append(f"{len(entries)} entries, byte for byte")
     with steps.step("the manual: a new root key signs a new link"):
         new.run(find_command("deploy/admin key rotate"))
         link = new.run(find_command("--public-url"))
         require(link.startswith(f"{stack.pages_url}/"), link)
+
+
+def _check_closed(checkout: Checkout, printed: str) -> None:
+    published = checkout.run("deploy/admin compose port proxy 8443")
+    require(published.startswith(f"{LOOPBACK}:"), f"the site is open at {published}")
+    closing = f"TLS_ADDRESS={LOOPBACK}"
+    require(f"delete the last line, {closing}, of deploy/.env" in printed, printed)
+    require(checkout.run("tail -n 1 deploy/.env").strip() == closing, "the settings lack that line")
 
 
 def _change_certificate(checkout: Checkout) -> None:

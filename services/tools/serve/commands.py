@@ -204,7 +204,7 @@ def serve(
     if systemd_unit:
         _print_unit(folder, port, identity | network, access)
         return
-    _interrupt_on_signals()
+    interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
         _print_status(both("Đang khởi động", "starting") + f": {folder.path}")
         if partition := (os.environ | read_settings(folder)).get(PARTITION):
@@ -293,12 +293,15 @@ def _run_operator_command(
         )
     if "--help" in command:
         raise typer.Exit(_run_thidua_command(command, {}))
+    if command[0] == "recover":
+        # It takes the folder's lock itself, and a rehearsal must not touch the folder.
+        raise typer.Exit(_run_thidua_command(command, {"THIDUA_DATA": str(folder.path)}))
     is_restore = command[0] == "restore" or command[:2] == ["commit-point", "restore"]
     if not is_restore and not (folder.lock_file.exists() or folder.genesis_record_file.exists()):
         raise FolderError(
             folder.path, both("chưa có dữ liệu", "has no data yet") + " (thidua serve)"
         )
-    _interrupt_on_signals()
+    interrupt_on_signals()
     with ExitStack() as stack:
         try:
             stack.enter_context(folder.lock_exclusively())
@@ -377,7 +380,7 @@ def _process_urls(system: System) -> dict[str, str]:
     return {name: system.url(name) for name in system.ports}
 
 
-def _interrupt_on_signals() -> None:
+def interrupt_on_signals() -> None:
     """Raise ``KeyboardInterrupt`` on the first stop signal. Ignore later ones, so that the shutdown can finish."""
     numbers = [signal.SIGINT, signal.SIGTERM]
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it on purpose

@@ -1,0 +1,1 @@
+"""``thidua recover``, which takes an empty machine to a working site."""

@@ -1,0 +1,139 @@
+"""
+The histories that a set of backups hold, and the one to continue.
+
+Names and dates may come from a wrong clock. After a restore, the old machine's last backups are longer than the
+new one's first, but hold a history that was given up.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from itertools import chain, islice
+from pathlib import Path
+from tempfile import mkdtemp
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.archive.restores import announced_positions
+from services.tools.backup.manifest import ARCHIVE, MANIFEST, InvalidBackupError, check_paths
+from services.tools.backup.redis_state import FILE as REDIS
+from services.tools.backup.redis_state import parse_snapshot
+from services.tools.recover.sources import read_checked
+from thidua._language import both
+from thidua.clock import parse_instant
+from thidua.log import EntryError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.merkle import leaf_hash, root_of
+from thidua.tlog.tiles import TileFolder
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from datetime import datetime
+
+    from services.tools.backup.manifest import Manifest
+    from services.tools.recover.sources import Source
+
+DAMAGE: Final = (ArchiveFaultError, ArchiveUnreadableError, EntryError)
+
+
+class Backup(NamedTuple):
+    name: str
+    manifest: Manifest
+
+    @property
+    def position(self) -> int:
+        return self.manifest.log.position
+
+    @property
+    def made(self) -> datetime:
+        return parse_instant(self.manifest.made)
+
+
+class Damaged(NamedTuple):
+    """A backup that cannot be used. ``position`` is the last entry that it claims to have, if that can be read."""
+
+    name: str
+    position: int | None
+    fault: Exception
+
+
+@dataclass(slots=True)
+class History:
+    """The log of the first of ``backups``, which the others begin."""
+
+    archive: TileFolder
+    unsealed: Sequence[bytes]
+    backups: list[Backup] = field(default_factory=list)
+    leaves: list[bytes] = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.leaves = [leaf_hash(raw) for _, raw in self.entries(0)]
+
+    def entries(self, after: int) -> Iterator[tuple[int, bytes]]:
+        size = self.archive.size
+        unsealed = islice(enumerate(self.unsealed, size + 1), max(0, after - size), None)
+        return chain(self.archive.entries(min(after, size)), unsealed)
+
+    def begins_with(self, backup: Backup, unsealed: Sequence[bytes]) -> bool:
+        log = backup.manifest.log
+        if self.leaves[log.sealed : log.position] != list(map(leaf_hash, unsealed)):
+            return False
+        return root_of(self.leaves[: log.sealed]).hex() == log.root
+
+    def supersedes(self, other: History) -> bool:
+        """Return whether this history records a restore to where the two part, and the *other* none since."""
+        pairs = zip(self.leaves, other.leaves, strict=False)
+        shared = next((at for at, (ours, theirs) in enumerate(pairs) if ours != theirs), None)
+        if shared is None or any(True for _ in announced_positions(other.entries(shared))):
+            return False
+        return any(position <= shared for position in announced_positions(self.entries(shared)))
+
+
+def read_histories(
+    source: Source, backups: Sequence[Backup], scratch: Path, now: datetime
+) -> tuple[list[History], list[Damaged]]:
+    """Sort *backups* into histories, in each of which the best comes first. Nothing is verified yet."""
+
+    def preference(backup: Backup) -> tuple[int, bool, datetime]:
+        return backup.position, backup.made <= now, backup.made
+
+    histories: list[History] = []
+    damaged = []
+    for backup in sorted(backups, key=preference, reverse=True):
+        try:
+            unsealed = _read_unsealed(source, backup)
+            continuing = [one for one in histories if one.begins_with(backup, unsealed)]
+            if not continuing:
+                continuing = [History(_copy_archive(source, backup, scratch), unsealed)]
+                histories += continuing
+        except DAMAGE as fault:
+            damaged.append(Damaged(backup.name, backup.position, fault))
+            continue
+        for history in continuing:
+            history.backups.append(backup)
+    return histories, damaged
+
+
+def current_history(histories: Sequence[History]) -> History | None:
+    """Return the history that supersedes all others, or ``None`` if none does."""
+    for history in histories:
+        if all(history.supersedes(other) for other in histories if other is not history):
+            return history
+    return None
+
+
+def _read_unsealed(source: Source, backup: Backup) -> list[bytes]:
+    file = next((one for one in backup.manifest.files if one.path == REDIS), None)
+    if file is None:
+        raise InvalidBackupError(MANIFEST, REDIS, both("không có", "is missing"))
+    return parse_snapshot(read_checked(source, backup.name, file)).entries
+
+
+def _copy_archive(source: Source, backup: Backup, scratch: Path) -> TileFolder:
+    folder = Path(mkdtemp(dir=scratch))
+    check_paths(backup.manifest.files)
+    for file in backup.manifest.files:
+        if file.path.startswith(f"{ARCHIVE}/"):
+            path = folder / file.path
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(read_checked(source, backup.name, file))
+    return TileFolder(folder / ARCHIVE, backup.manifest.log.sealed)
