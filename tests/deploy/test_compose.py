@@ -17,7 +17,7 @@ from tests.deploy.stack import DEPLOY, variables
 
 COMPOSE: dict[str, Any] = yaml.safe_load((DEPLOY / "compose.yaml").read_text(encoding="utf-8"))
 SERVICES: dict[str, dict[str, Any]] = COMPOSE["services"]
-ONE_SHOT = {"init", "provision", "access", "vault", "operator", "certificate"}
+ONE_SHOT = {"init", "provision", "access", "vault", "operator", "recovery", "certificate"}
 LASTING = sorted(SERVICES.keys() - ONE_SHOT)
 STORES = {"redis", "postgres"}
 OPTIONAL = {"prometheus", "proxy", "sentinel"}
@@ -25,6 +25,8 @@ SITE = {"site"}
 HEALTHY_IF_HERE = {"condition": "service_healthy", "required": False}
 HANDS_OUT = {"provision", "certificate"}
 """Who runs as root for a moment, without a network, to give each secret to the user who reads it."""
+RESTORES = {"operator", "recovery"}
+"""Who runs as root for one command, to write the files of every user."""
 IMAGE = (DEPLOY / "Dockerfile").read_text(encoding="utf-8")
 
 
@@ -58,7 +60,7 @@ def test_a_container_has_a_read_only_root_no_capabilities_limits_and_logs_that_e
     assert {"max-size", "max-file"} <= service["logging"]["options"].keys()
     assert not {"privileged", "container_name", "ulimits"} & service.keys()
     assert "docker.sock" not in str(service)
-    assert "cap_add" not in service or name in {*HANDS_OUT, "operator"}
+    assert "cap_add" not in service or name in {*HANDS_OUT, *RESTORES}
 
 
 @pytest.mark.parametrize("name", LASTING)
@@ -112,16 +114,18 @@ def test_the_stores_are_reached_by_who_needs_them_alone_and_never_by_what_the_wo
         return {name for name, one in SERVICES.items() if network in one.get("networks", [])}
 
     follow = {"projector", "archive"}
-    assert on("database") == {"postgres", "web", "notifications", "caretaker", "operator", *follow}
+    assert on("database") == {"postgres", "web", "notifications", "caretaker", *RESTORES, *follow}
     assert on("backend") == {
-        *("redis", "init", "door", "access", "vault", "operator", "prometheus", "notifications"),
+        *("redis", "init", "door", "access", "vault", "prometheus", "notifications"),
+        *RESTORES,
         "sentinel",
         "caretaker",
         *DECIDING,
         *follow,
     }
     assert on("edge") == {
-        *("door", "ballots", "web", "archive", "operator", "prometheus"),
+        *("door", "ballots", "web", "archive", "prometheus"),
+        *RESTORES,
         *("site", "proxy", "notifications", "caretaker"),
     }
     assert on("setup") == {"init", "site"}
@@ -156,6 +160,7 @@ def test_nobody_runs_as_root_but_who_hands_out_the_secrets_and_who_backs_up() ->
         "provision": "0:0",
         "access": "999:999",
         "operator": "0:0",
+        "recovery": "0:0",
         "prometheus": "65534:65534",
         "certificate": "0:0",
     }

@@ -28,3 +28,7 @@ def blocks(page: Path) -> list[Block]:
 
 def spans(page: Path) -> list[str]:
     return SPAN.findall(FENCE.sub("", text(page)))
+
+
+def python_blocks(page):
+    return re.findall(r"```python\n(.*?)```", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL)

@@ -9,7 +9,7 @@ import sys
 import pytest
 
 import thidua
-from tests.docs.markdown_pages import ROOT
+from tests.docs.markdown_pages import ROOT, python_blocks
 
 PAGES = ("docs/publishing.md", "docs/vi/gui-su-kien.md", "README.md")
 MISTAKES = {
@@ -26,12 +26,8 @@ MISTAKES = {
 }
 
 
-def blocks(page):
-    return re.findall(r"```python\n(.*?)```", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL)
-
-
 def write_programs(folder):
-    programs = {f"right_{n}": "\n".join(blocks(page)) for n, page in enumerate(PAGES)}
+    programs = {f"right_{n}": "\n".join(python_blocks(page)) for n, page in enumerate(PAGES)}
     for name, (right, wrong) in MISTAKES.items():
         programs[name] = programs["right_0"].replace(right, wrong, 1)
     for name, program in programs.items():
@@ -50,9 +46,9 @@ def test_mypy_accepts_the_manual_and_finds_each_mistake(tmp_path, monkeypatch):
 
 
 def test_the_first_program_has_ten_statements_and_the_others_run(tmp_path):
-    first, *others = blocks(PAGES[0])
+    first, *others = python_blocks(PAGES[0])
     assert sum(isinstance(node, ast.stmt) for node in ast.walk(ast.parse(first))) <= 10
-    assert set(blocks(PAGES[1])) <= {first, *others}
+    assert set(python_blocks(PAGES[1])) <= {first, *others}
     names = {"thidua": thidua}
     exec("\n".join(others), names)
     client = thidua.testing.FakeClient()

@@ -28,6 +28,8 @@ from thidua.words.events import EVENTS, event_name
 ROOT = Path(__file__).parents[2]
 SNAPSHOTS = "tests/snapshots/__snapshots__/test_snapshots"
 LAST_RELEASED = max(release["judge"] for release in FROZEN.values())
+VERBS = {"was", "remains"}
+"""The words that follow a year in a sentence, and only look like plurals."""
 
 
 @cache
@@ -101,11 +103,8 @@ def uncounted_nouns(kind, sentence):
     for name, noun in re.findall(r"\{(\w+)\} ([a-z]+[^su\W]s)\b", sentence):
         field = kind.model_fields.get(name)
         is_number = field and re.search(r"\b(int|Decimal)\b", str(field.annotation))
-        if (
-            is_number
-            and "year" not in name
-            and format_sentence(f"{{n}} {noun}", {"n": "1"}) == f"1 {noun}"
-        ):
+        is_count = is_number and noun not in VERBS
+        if is_count and format_sentence(f"{{n}} {noun}", {"n": "1"}) == f"1 {noun}":
             yield noun
 
 

@@ -6,10 +6,11 @@ import shutil
 import pytest
 
 import thidua
-from tests.docs.test_typed_programs import PAGES, blocks
+from tests.docs.markdown_pages import python_blocks
+from tests.tools.backup.houses import CYCLE
 from tests.tools.serve.recovery import record, root_publisher
+from tests.tools.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
 from tests.tools.serve.running import Served, succeeded
-from tests.tools.serve.test_lost_machine import CYCLE, THIS_RELEASE, prepare_year, unit_of
 from thidua.client.identity import Identity
 from thidua.testing.waiting import until
 
@@ -80,7 +81,7 @@ def test_the_fake_resends_what_its_restore_has_lost():
 @pytest.mark.extended
 async def test_the_manuals_example_follows_through_a_real_restore(tmp_path):
     names = {"thidua": thidua}
-    exec("\n".join(blocks(PAGES[0])[1:]), names)
+    exec("\n".join(python_blocks("docs/publishing.md")[1:]), names)
     reports = {}
 
     def submit(served, summary):

@@ -387,7 +387,7 @@ def test_a_copy_with_an_extra_file_is_refused_until_the_file_is_moved_out(machin
     (keys / "settings.env").touch()
     refused = machine.command("confirm-copy", keys, "--place", "Két sắt")
     assert (refused.exit_code, refused.output.startswith("settings.env: tệp thừa")) == (4, True)
-    assert "Move that file out" in refused.output
+    assert "Move those files out" in refused.output
     (keys / "settings.env").rename(machine.root / "settings.env")
     assert machine.command("confirm-copy", keys, "--place", "Két sắt").exit_code == 0
 

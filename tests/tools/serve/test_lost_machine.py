@@ -8,7 +8,6 @@ import signal
 import subprocess
 import sys
 from contextlib import closing, contextmanager, suppress
-from types import SimpleNamespace
 
 import psutil
 import pytest
@@ -17,24 +16,20 @@ from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.caretaker.backup_folder import BackupFolder
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import service_environment
-from tests.bench.baseline import Baseline, start_interpreter
-from tests.bench.serving import prepare_data_folder
+from tests.bench.baseline import Baseline
 from tests.bench.starting import THIDUA
 from tests.door.evidence.files import pdf
-from tests.support.paths import THREE
 from tests.tools.backup.houses import CYCLE
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
+from tests.tools.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
 from tests.tools.serve.running import Served, entry, kill, succeeded, thidua
-from thidua.client.door_client import Publisher
 from thidua.client.uploads import EvidenceClient
 from thidua.service._bucket import BucketAddress
 from thidua.service.embedded_redis import free_port
-from thidua.signing import SigningKey
 from thidua.testing.waiting import PATIENCE, wait_until
 
 pytestmark = pytest.mark.system
 
-THIS_RELEASE = SimpleNamespace(spawn=start_interpreter)
 QUICK_CARETAKER = """
 from services.__main__ import app
 from services.tools.caretaker import app as caretaker
@@ -68,17 +63,6 @@ task_process.TASK_COMMAND = {(sys.executable, "-c", PAUSING_TASK)!r}
 """
 
 
-def prepare_year(release, served):
-    """Give *served* the data folder of a year whose reports are due, as *release* has founded and played it."""
-    lines = THREE.read_text(encoding="utf-8").splitlines()
-    last = next(number for number, line in enumerate(lines) if "pledge-signed" in line)
-    scenario = served.folder / "year.jsonl"
-    scenario.write_text("\n".join(lines[: last + 1]), encoding="utf-8")
-    prepare_data_folder(release, served.data, scenario)
-    # The test runs a caretaker of its own.
-    (served.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\nTHIDUA_BACKUP_RESERVE=0\n")
-
-
 @contextmanager
 def running_caretaker(served, program=QUICK_CARETAKER):
     """Run a caretaker that backs up at once, and yield its process and its address."""
@@ -91,11 +75,6 @@ def running_caretaker(served, program=QUICK_CARETAKER):
             yield psutil.Process(process.pid), f"http://127.0.0.1:{port}"
         finally:
             os.killpg(process.pid, signal.SIGKILL)
-
-
-def unit_of(served):
-    pem = (served.data / "secrets" / "founding" / "keys" / "SOA.pem").read_bytes()
-    return Publisher(root_publisher(served).origin, "/units/SOA", "SOA/1", SigningKey.from_pem(pem))
 
 
 def files_of(served):
