@@ -42,6 +42,7 @@ from services.portal.core.signing.class_warnings import class_warnings
 from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.portal.core.signing.salary_warnings import salary_warnings
 from services.portal.core.signing.timing_warnings import timing_warnings
+from services.portal.features.home.cycle_view import CycleView
 from services.portal.features.reports.late_penalties import late_penalties
 from services.portal.features.reports.review_warnings import report_warnings
 from services.portal.features.scoring.closing_preview import last_ranking
@@ -129,10 +130,11 @@ def render_review(
         earlier_tasks = desk_request.tasks(at, task.scope)
         later_tasks = available_tasks(tried.ledger, desk_request.source, at, task.scope)
     acted_at = start_of_local_day(date.fromisoformat(event.stated)) if event.stated else at
+    idle = set() if task.represented else _idle_tasks(desk_request, task.scope)
     required = [
         item
         for item in later_tasks
-        if item.offer.is_required and not early_notice(desk_request, item)
+        if item.offer.is_required and item.name not in idle and not early_notice(desk_request, item)
     ]
     new_tasks = newly_available_tasks(earlier_tasks, required)
     envelope = event.envelope()
@@ -219,6 +221,15 @@ def _review_field_specs(task: Task) -> tuple[FieldSpec, ...]:
         *item,
         *input_field_specs(task),
     )
+
+
+def _idle_tasks(request: DeskRequest, scope: str) -> set[str]:
+    """Return the names of the tasks that the rules require, but that the desk does not ask for."""
+    if "/" not in scope:
+        return set()
+    required = {task.name for task in request.tasks(request.now, scope) if task.offer.is_required}
+    listed = CycleView(request, scope).tasks
+    return {task.name for task in listed if task.name in required and not task.offer.is_required}
 
 
 def _display_names_of_original_event(

@@ -87,7 +87,11 @@ async def test_a_lowered_score_has_its_author_its_reason_and_one_button(offices)
 @pytest.mark.parametrize(
     ("answer", "total", "words"),
     [
-        ({"outcome": "upheld", "points": "55"}, "94,0", "chấp nhận, 55,0 điểm. Đã xem lại"),
+        (
+            {"outcome": "upheld", "points": "55"},
+            "94,0",
+            "chấp nhận một phần, 55,0 điểm. Đã xem lại",
+        ),
         ({"outcome": "upheld", "points": "58"}, "97,0", "chấp nhận, 58,0 điểm. Đã xem lại"),
         ({"outcome": "rejected"}, "90,0", "không chấp nhận. Đã xem lại"),
     ],
@@ -105,6 +109,19 @@ async def test_a_protest_and_its_answer_follow_the_first_reason(offices, answer,
     text = await standing(member)
     assert f"Tạm tính {total} điểm" in text
     assert re.search(f"ghi 51,0 điểm.*Thiếu minh chứng.*AA trả lời ngày [\\d/]+: {words}", text)
+
+
+async def test_a_signed_protest_leads_to_no_task_that_the_desk_does_not_ask_for(offices):
+    _, chair, member = offices
+    agree(chair, "DD", 51, 39)
+    [button] = await protest_buttons(member)
+    typed = {"criterion": "1", "claimed": "58", "reason": "Đã gửi đủ"}
+
+    review = lxml.html.fromstring((await member.client.post(button.get("href"), data=typed)).text)
+
+    offered = set(review.xpath("//section[@id='after']//li//a/@href"))
+    assert review.xpath("//button[@id='sign']")
+    assert not [path for path in offered if "participation-registered" in path]
 
 
 async def test_upholding_a_protest_asks_for_the_points_at_their_field(offices):
@@ -201,4 +218,4 @@ async def test_an_award_says_who_is_next_and_stays_while_the_next_year_is_open(t
 
     assert text.count("Kết quả của đơn vị") == 1
     assert f"năm {LAST_YEAR} Đã thông qua 96,0 điểm Hạng 1 trong 4 đơn vị." in text
-    assert "Cờ thi đua của Bộ: Đề nghị, chờ quyết định Bước tiếp theo: đơn vị gửi hồ sơ" in text
+    assert "Cờ thi đua của Bộ: Đề nghị, chờ quyết định Bước tiếp theo: đơn vị nộp hồ sơ" in text

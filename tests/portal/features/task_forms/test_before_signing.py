@@ -32,5 +32,5 @@ async def test_a_unit_sees_its_minus_points_while_it_may_protest(tmp_path):
     async with year.visitor() as client:
         desk = Page.read((await client.get("/ban-lam-viec/CBG")).text).text
 
-    assert "Điểm trừ −1" in desk
+    assert "Điểm trừ : −1,0" in desk
     assert "Đoàn kiểm tra phát hiện số liệu sai" in desk
