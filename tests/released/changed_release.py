@@ -26,6 +26,7 @@ def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool 
 columns.define_table = changed
 from services.reporting import projections  # noqa: E402 - after the change above
 from services.reporting.projection import Projection  # noqa: E402 - after the change above
+from services.reporting.projections.log import timeline  # noqa: E402 - after the change above
 from services.reporting.projections.nominations import ELIGIBILITY  # noqa: E402 - after the change above
 from thidua.cli.app import main  # noqa: E402 - after the change above
 
@@ -40,9 +41,12 @@ if CHANGE == "model-added":
     projections.ALL = (*projections.ALL, new)
 elif CHANGE == "model-gone":
     projections.ALL = tuple(one for one in projections.ALL if one is not ELIGIBILITY)
-elif CHANGE.startswith("meaning"):
+elif CHANGE == "meaning-changed":
     ELIGIBILITY.handlers.clear()
-    ELIGIBILITY.version += CHANGE == "meaning-changed"
+    ELIGIBILITY.version += 1
+elif CHANGE == "meaning-changed-unsaid":
+    # Only a read model that has the same version in every release is compared with them all.
+    timeline._FACT_NAMES.clear()
 
 sys.argv[1:] = WORDS
 main()

@@ -87,7 +87,7 @@ def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
 def test_a_meaning_that_changed_under_the_same_version_is_found(folder: Path) -> None:
     code, found = verified_by("meaning-changed-unsaid", folder)
     assert (code, found["verdict"]) == (4, "fails")
-    assert found["en"].endswith("eligibility")
+    assert found["en"].endswith("timeline")
 
 
 def test_releases_with_equal_read_models_form_a_range() -> None:
