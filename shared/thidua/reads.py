@@ -43,7 +43,7 @@ class _Model(BaseModel):
 
 
 class CitedFile(_Model):
-    """An evidence file that a report cites."""
+    """An evidence file that an event cites."""
 
     sha256: str
     name: str
@@ -172,7 +172,8 @@ class Task(_Model):
     """
     What a unit must or may do: publish ``event`` about ``subject`` with the fields ``ids``, by ``last_day``.
 
-    ``url`` is the path at which a person does it. A task is not ``due`` before its season.
+    ``url`` is the path at which a person does it. A task is not ``due`` before its season. ``file`` is a file that a
+    restore has lost, and that the unit may upload again.
     """
 
     event: str
@@ -185,3 +186,4 @@ class Task(_Model):
     until: AwareDatetime | None = None
     ids: _FrozenMapping[str | int] = {}
     url: str = ""
+    file: CitedFile | None = None

@@ -28,6 +28,25 @@ def surviving(client, cursor):
     return raised.value.position
 
 
+def manuals_follower():
+    names = {"thidua": thidua}
+    [block] = [one for one in python_blocks("docs/publishing.md") if "def collect_reports" in one]
+    exec(block, names)
+    return names["collect_reports"]
+
+
+async def test_the_manuals_follower_can_be_tested_through_a_restore_with_the_fake():
+    fake, collect, reports = thidua.testing.FakeClient(), manuals_follower(), {}
+    deliver(fake, 5)
+    async with thidua.AsyncClient(fake) as client:
+        cursor = await collect(client, reports)
+        fake.restore(3)
+        deliver(fake, 1)
+        await collect(client, reports, cursor)
+
+    assert list(reports) == [1, 2, 3, 5]
+
+
 def test_the_position_is_unknown_until_the_restore_is_declared():
     fake = thidua.testing.FakeClient()
     cursor = deliver(fake, 5)
@@ -80,8 +99,6 @@ def test_the_fake_resends_what_its_restore_has_lost():
 @pytest.mark.system
 @pytest.mark.extended
 async def test_the_manuals_example_follows_through_a_real_restore(tmp_path):
-    names = {"thidua": thidua}
-    exec("\n".join(python_blocks("docs/publishing.md")[1:]), names)
     reports = {}
 
     def submit(served, summary):
@@ -105,7 +122,7 @@ async def test_the_manuals_example_follows_through_a_real_restore(tmp_path):
         succeeded(old.admin("backup", tmp_path / "backup"))
         lost = [submit(old, summary) for summary in ("Mất", "Mất nữa", "Mất nốt")]
         async with thidua.AsyncClient(thidua.Client(Identity({"url": old.url}))) as client:
-            following = asyncio.create_task(names["collect_reports"](client, reports))
+            following = asyncio.create_task(manuals_follower()(client, reports))
             await until(lambda: [*reports] == [kept, *lost], lambda: reports)
             await asyncio.to_thread(lose_machine, old, new)
             with pytest.raises(thidua.HistoryLostError) as raised:
