@@ -105,6 +105,12 @@ class Installation:
         """Return the line that replaces the log's keys, for a start that has stopped."""
         return self._admin_command("log", "replace-keys", "--yes")
 
+    def pasteable(self, *words: str) -> str:
+        """Return the line that runs any operator command on this installation."""
+        if self.is_compose or self.data is not None:
+            return self._admin_command(*words)
+        return shlex.join([self.program, *words])
+
     def _admin_command(self, *words: str) -> str:
         if self.data is None:
             return shlex.join([_COMPOSE_ADMIN, *words])

@@ -28,8 +28,8 @@ class RootKeyAbsentError(KeyFileError):
     """The root key is not on the machine, which is how the manual says to keep it."""
 
     remedy = both(
-        "Hãy lấy founding/keys/root.pem từ bản sao khóa, dùng xong thì xóa; đừng tạo khóa mới. Xem docs/vi/mat-may.md, mục Dùng lại khóa gốc.",
-        "Fetch founding/keys/root.pem from your copy of the keys, and delete it after use; do not create a new key. "
+        "Hãy lấy founding/keys/root.pem từ bản sao khóa, dùng xong thì xóa; chỉ tạo khóa mới khi đã mất mọi bản sao. Xem docs/vi/mat-may.md, mục Dùng lại khóa gốc.",
+        "Fetch founding/keys/root.pem from your copy of the keys, and delete it after use; create a new key only if every copy is lost. "
         "See docs/backup.md, Using the root key again.",
     )
 

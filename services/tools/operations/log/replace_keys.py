@@ -245,13 +245,16 @@ def _list_steps(
         yield with_commands(text, f"thidua key register {line} --authority {record.authority}")
     if kids := ", ".join(remaining.root_kids):
         yield both(
-            f"Thay khóa gốc {kids}; nếu đã mất, cơ quan chủ trì thu hồi khóa đó.",
-            f"Replace the root key {kids}; if it is lost, the authority revokes it.",
+            f"Thay khóa gốc {kids}; xem docs/vi/van-hanh.md, mục Thay khóa gốc, hoặc Mất khóa gốc nếu không còn bản sao nào.",
+            f"Replace the root key {kids}; see docs/security.md, Replacing the root key, or A lost root key if no copy is left.",
         )
     if kids := ", ".join(remaining.door_kids):
         yield with_commands(
-            both(f"Thay khóa {kids} của cổng tiếp nhận:", f"Replace the door's key {kids}:"),
-            operator_command(f"log replace-door-key {remaining.next_door_kid}"),
+            both(
+                f"Thay và thu hồi khóa {kids} của cổng tiếp nhận:",
+                f"Replace and revoke the door's key {kids}:",
+            ),
+            installation.pasteable("log", "replace-door-key", remaining.next_door_kid),
         )
     yield both(
         "Nếu chưa làm: thay khóa TLS, mật khẩu thư và kho S3, các mã truy cập; thu hồi khóa riêng của người đã nghỉ.",
