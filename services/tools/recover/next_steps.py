@@ -122,9 +122,14 @@ def _afterwards(site: Site, settings: SiteSettings, *, has_vault: bool) -> Itera
             f"Bản sao lưu được ghi vào {folder}. Nếu đó là NAS, hãy gắn ổ trước khi khởi động lại, rồi chạy {confirm} NAS",
             f"Backups go to {folder}. If that is a NAS, mount it before the next start, and run {confirm} NAS",
         )
+    else:
+        yield both(
+            "Thiết lập không nêu thư mục NAS nào, nên bản sao lưu mới được ghi ngay trên máy này. Nếu không dùng kho S3, xem mục Sao lưu lên NAS.",
+            "The settings name no NAS, so new backups are written on this machine. Unless you use a bucket, see “A folder on other hardware”.",
+        )
     yield both(
-        f"Chạy {site.admin} status, và làm theo từng lưu ý.",
-        f"Run {site.admin} status, and act on each warning.",
+        f"Chạy {site.admin} status, và làm theo từng lưu ý. Máy mới chưa biết bản sao khóa vừa dùng; xem mục Ghi nhận lại bản sao khóa.",
+        f"Run {site.admin} status, and act on each warning. This machine does not know your copy of the keys yet; see “Confirming the copy of the keys”.",
     )
     if not site.is_started:
         yield both(

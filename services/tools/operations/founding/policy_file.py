@@ -61,7 +61,10 @@ def prepare_paper_record(home: Path) -> list[str]:
         both("Mã nhận dạng sổ", "key fingerprint")
         + f": {key_fingerprint(policy, record.log_keys)}",
         "  "
-        + both("Chép mã này vào biên bản lập sổ.", "Copy it into the paper record, for auditors."),
+        + both(
+            "Biên bản giấy cho người kiểm tra phải ghi đúng mã này.",
+            "The paper record for auditors must give this fingerprint.",
+        ),
     ]
     with suppress(OSError):
         if not (home / POLICY_FILE).exists():
