@@ -127,21 +127,28 @@ def _with_recorded_decision(data: DocumentData, officers: list[OfficerStep]) -> 
 def _terms_to_recognise(data: DocumentData) -> list[Term]:
     """Return the terms of the officers, and of those who left office after their recognition, unless a later naming calls for a new decision."""
     seats = read_seats(data.read, data.cycle)
-    positions = {step.hash: step.position for step in list_officer_steps(data.read, data.cycle)}
+    steps = {step.hash: step for step in list_officer_steps(data.read, data.cycle)}
+    positions = {name: step.position for name, step in steps.items()}
     terms = sorted(
         (term for seat in seats for term in seat.terms), key=lambda term: positions[term.naming.by]
     )
     if not terms:
         return []
-    held = [seat.term for seat in seats if seat.holder]
+    chair, *deputies = seats
+    # A deputy that was elected chair leaves its seat by this decision.
+    staying = (chair, *(seat for seat in deputies if seat.holder != chair.holder))
+    held = [seat.term for seat in staying if seat.holder]
     last_naming = positions[terms[-1].naming.by]
     last_day = max(term.named_on or date.min for term in terms)
+    last_decision = terms[-1].recognition and steps[terms[-1].recognition.by].basis
 
     def is_named(term: Term) -> bool:
         if term.recognition is None:
             return term in held
-        # Whoever was recognised before the day of the last naming has a decision already.
-        is_recent = term in held and (term.recognition.day or date.min) >= last_day
+        # Whoever was recognised before the last naming has a decision already. On its day, the number tells.
+        day = term.recognition.day or date.min
+        is_same_decision = steps[term.recognition.by].basis == last_decision
+        is_recent = term in held and (day > last_day or (day == last_day and is_same_decision))
         return is_recent or positions[term.recognition.by] > last_naming
 
     return list(filter(is_named, terms))

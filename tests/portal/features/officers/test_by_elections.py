@@ -116,7 +116,10 @@ async def test_the_minutes_name_a_by_election_and_give_each_sitting_its_own_atte
     ]
 
 
-async def test_the_chairs_recognition_ends_its_deputyship_and_outlasts_the_next_decision(year):
+@pytest.mark.parametrize("days", [0, 5])
+async def test_the_chairs_recognition_ends_its_deputyship_and_outlasts_the_next_decision(
+    year, days
+):
     papers = f"/nam/{CYCLE}/van-ban"
     year.end_term("chair", "AA")
     vote(year, "BB", conference=None)
@@ -125,13 +128,15 @@ async def test_the_chairs_recognition_ends_its_deputyship_and_outlasts_the_next_
         b.OfficerRecognised(office="chair", unit="BB", decision="72/QĐ", decided_on=year.today)
     )
     earlier = f"{papers}/cong-nhan/ngay-{year.today}"
-    year.wait(5)
+    if days:
+        year.wait(days)
     await year.authority.sign({"lanh-dao/1": "CC", "lanh-dao/1/quyet-dinh": "73/QĐ"})
 
     assert (await year.page(papers)).xpath(f"//a[@href='{earlier}']")
     for paper in (draft, await year.text(earlier)):
         assert "Cụm trưởng: Đơn vị BB" in paper
         assert "Đơn vị BB thôi làm Cụm phó" in paper
+        assert "Cụm phó: " not in paper
     latest = await year.text(f"{papers}/cong-nhan/ca-nam")
     assert "Cụm phó: Đơn vị CC" in latest
     assert "thôi làm" not in latest
