@@ -25,6 +25,13 @@ YEAR = "BVHTTDL/BGPB/2021"
 START = f"""
 import signal
 
+class Printed(dict):
+    def __setitem__(self, position, unit):
+        print("seen", position, unit)
+
+collect = collect_reports
+collect_reports = lambda client, _: collect(client, Printed())
+
 async def run():
     stop = asyncio.Event()
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
@@ -32,39 +39,30 @@ async def run():
 
 asyncio.run(run())
 """
+RECORDED_AND_SEEN = re.compile(
+    r"\A(?=.*Recorded\(event_id='report-1'[^\n]*position=(\d+))(?=.*seen \1 LCA)", re.DOTALL
+)
 PDF = b"%PDF-1.7\nbao cao nam"
 
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory):
-    """Return Lào Cai's folder in a year whose ballot for the chair is still open."""
+    """Return Lào Cai's folder in the demo, before the year 2021 has any report."""
     with running_demo(tmp_path_factory.mktemp("demo"), "--until", "136") as demo:
         yield Path(shlex.split(demo.after("try one event"))[1])
 
 
-def close_the_ballot(folder):
-    authority = thidua.connect(
-        folder,
-        timeout=60,
-        source="/authorities/BVHTTDL",
-        kid="BVHTTDL/root",
-        key_file=folder.parent / "keys" / "BVHTTDL.pem",
-        outbox=folder / "authority",
-    )
-    advanced = thidua.events.ClockAdvanced.model_validate_json(
-        '{"to": "2020-11-21T10:00:00+07:00"}'
-    )
-    assert authority.publish(advanced, "BVHTTDL")
-
-
-def test_the_program_cites_its_upload_sees_the_election_and_stops_within_a_second(folder):
+@pytest.mark.timeout(300)
+def test_the_program_cites_its_upload_sees_its_report_and_stops_within_a_second(folder):
     (folder / "bao-cao.pdf").write_bytes(PDF)
     command = [sys.executable, "-u", "-c", f"import thidua\n{EXAMPLE}{START}"]
     with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as program:
         try:
-            assert program.stdout.readline().startswith("Recorded(event_id='report-1'")
-            close_the_ballot(folder)
-            assert re.fullmatch(r"chair elected: LCA \d+-\w+\n", program.stdout.readline())
+            output = ""
+            # The receipt and the feed race each other.
+            while not RECORDED_AND_SEEN.search(output):
+                output += (line := program.stdout.readline())
+                assert line, output
             asked = time.monotonic()
             program.terminate()
             assert program.wait(60) == 0
