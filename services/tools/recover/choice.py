@@ -20,13 +20,13 @@ from services.tools.recover.histories import (
     current_history,
     read_histories,
 )
+from services.tools.recover.sources import format_moment
 from thidua._language import both, concat, join
 from thidua.cli._progress import progress_bar
 from thidua.cli.answers import note
 from thidua.clock import from_ms
 from thidua.errors import RejectError
 from thidua.log import read_entry
-from thidua.text import display_moment
 from thidua.tlog._log_keys import read_log_keys
 
 if TYPE_CHECKING:
@@ -108,7 +108,7 @@ class Choice:
 
 
 def describe_backup(backup: Backup) -> str:
-    made = display_moment(backup.made)
+    made = format_moment(backup.made)
     return concat(
         f"{backup.name}: ",
         both(

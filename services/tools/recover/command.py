@@ -250,9 +250,26 @@ def _set_environment(keys: KeysCopy, settings: SiteSettings, *, is_alone: bool) 
             os.environ[f"{name}_FILE"] = file
 
 
+class NoVaultBackupError(RejectError):
+    """The folder that ``--vault`` names has no backup."""
+
+    remedy = both(
+        "Kho chưa có họ tên nào thì không được sao lưu; khi đó hãy bỏ --vault. Chưa ghi gì.",
+        "A vault without any name has no backups; if so, leave out --vault. Nothing was written.",
+    )
+
+    def __init__(self, folder: Path) -> None:
+        fault = both(
+            "không có bản sao lưu nào của kho dữ liệu cá nhân", "has no backup of the vault"
+        )
+        super().__init__(concat(f"{folder}: ", fault))
+
+
 def _choose_vault_backup(given: Path) -> Path:
     """Return the vault's backup, or the newest in a folder of them, once it has passed its check."""
     names = [] if is_backup(given) else oldest_first(BackupFolder(given).names(), WallClock().now())
+    if not names and not is_backup(given):
+        raise NoVaultBackupError(given)
     backup = given / str(names[-1]) if names else given
     read_vault_backup(backup)
     return backup

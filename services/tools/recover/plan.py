@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.doctor import redact_secrets
 from services.tools.recover.choice import describe_backup, describe_damage
+from services.tools.recover.sources import format_moment
 from thidua._language import both, concat, labelled
-from thidua.text import display_moment
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -99,9 +99,9 @@ class Plan:
             " (in the future: the old machine's clock or this one is wrong)",
         )
         yield _row(
-            "lập lúc", "made at", display_moment(backup.made), future if backup.made > now else ""
+            "lập lúc", "made at", format_moment(backup.made), future if backup.made > now else ""
         )
-        arrival = display_moment(choice.last_arrival)
+        arrival = format_moment(choice.last_arrival)
         yield _row("mục cuối", "last entry", f"{backup.position} ({arrival})")
         for other in choice.superseded:
             why = both(

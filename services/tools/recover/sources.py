@@ -16,9 +16,11 @@ from services.tools.backup.manifest import (
 )
 from services.tools.backup.retention import BackupName
 from services.tools.caretaker.backup_state import UNVERIFIED_FOLDER
+from thidua.clock import LOCAL
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:
+    from datetime import datetime
     from pathlib import Path
 
     from services.tools.backup.bucket_copy import BackupBucket
@@ -109,3 +111,8 @@ class BucketSource:
         target = self.scratch / name
         self.bucket.fetch(self._known[name], target)
         return target
+
+
+def format_moment(moment: datetime) -> str:
+    """Return a backup's time in Vietnam's zone, in a form that suits both languages."""
+    return f"{moment.astimezone(LOCAL):%d/%m/%Y %H:%M}"

@@ -20,12 +20,12 @@ from services.tools.backup.unfinished_restore import RECOVERY_MARK, unfinished_p
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
 from services.tools.recover.next_steps import Outcome, describe_next_steps
 from services.tools.recover.sites import temporary_stores
+from services.tools.recover.sources import format_moment
 from services.tools.vault.backup import restore as restore_vault
 from services.tools.vault.store import VaultInUseError
 from thidua._language import both, concat, join
 from thidua.cli._terminal import echo
 from thidua.errors import RejectError
-from thidua.text import display_moment
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
@@ -80,7 +80,7 @@ def recover_site(site: Site, keys: KeysCopy, plan: Plan, consent: Consent) -> No
     settings = plan.settings.closed_by(site.closing_line(plan.settings))
     with site.prepared(keys, settings) as variables:
         os.environ.update(variables)
-        since = "?" if plan.choice is None else display_moment(plan.choice.backup.made)
+        since = "?" if plan.choice is None else format_moment(plan.choice.backup.made)
         _mark(site, Outcome(since=since))
         result = _restore(
             plan,

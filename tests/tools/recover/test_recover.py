@@ -160,6 +160,9 @@ def test_an_encrypted_copy_and_a_folder_give_a_working_site_without_the_root_key
     options = (new.nas, "--vault", new.folder / "vault")
 
     wrong = recover(new, *options, keys=keys, typed=f"{PASSPHRASE}!\ny\n")
+    (empty := new.folder / "no-vault").mkdir()
+    no_vault = recover(new, new.nas, "--vault", empty)
+    assert (no_vault.returncode, "has no backup of the vault" in no_vault.stderr) == (1, True)
     declined = recover(new, *options, keys=keys, typed=f"{PASSPHRASE}\n\n")
     assert (wrong.returncode, "wrong passphrase" in wrong.stderr) == (1, True)
     assert (declined.returncode, new.data.exists()) == (1, False)
