@@ -36,6 +36,7 @@ pytestmark = pytest.mark.slow
 
 PREVIOUS = "BVHTTDL/BGPB/2019"
 LIST = "1. Mở lớp\n2. Dựng nhà văn hóa"
+REVISED = "ít nhất 300 nghìn lượt, đã điều chỉnh từ mức giao ước là ít nhất 500 nghìn lượt"
 
 
 def snapshot(log: list[tuple[int, bytes]]) -> Iterator[ReadSnapshot]:
@@ -154,7 +155,7 @@ def test_the_submission_counts_every_unit_that_was_voted_on(read: ReadSnapshot) 
 
 
 def test_an_achievement_report_has_the_units_targets(read: ReadSnapshot) -> None:
-    assert ["1", "Số lượt khách", "ít nhất 300 nghìn lượt", "320 nghìn lượt", "đạt"] in rows(
+    assert ["1", "Số lượt khách", REVISED, "320 nghìn lượt", "đạt"] in rows(
         document(read, "bao-cao-thanh-tich", "LCA")
     )
 
@@ -174,7 +175,7 @@ def test_the_pledge_has_the_signed_target_and_its_revision_in_an_annex(read: Rea
 
 def test_the_clusters_report_totals_figures_and_compares_like_with_like(read: ReadSnapshot) -> None:
     file = document(read, "bao-cao-tong-ket")
-    assert ["1", "Số lượt khách (nghìn lượt)", "ít nhất 300 nghìn lượt", "450", "150", "+30", "1/2"] in rows(file)  # fmt: skip
+    assert ["1", "Số lượt khách (nghìn lượt)", REVISED, "450", "150", "+30", "1/2"] in rows(file)  # fmt: skip
     assert ["4", "Sở Văn hóa, Thể thao và Du lịch Lào Cai", "320", "–", "–", "Đạt"] in rows(file)
     assert ["7", "Sở Văn hóa, Thể thao và Du lịch Sơn La", "130", "100", "+30", "Chưa đạt"] in rows(
         file
