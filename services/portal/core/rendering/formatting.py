@@ -550,6 +550,14 @@ class Formatter:
             cap = self.points(str(table.bonus_cap))
         return name_part(part.reason, cap, self)
 
+    def protest_outcome(
+        self, outcome: str, criterion: str | None, claimed: str, points: str | None
+    ) -> str:
+        """Return the answer to a protest. One that gives a criterion fewer points than were claimed upholds it in part."""
+        is_partial = criterion and points and Decimal(points) < Decimal(claimed)
+        suffix = self.t(" một phần", " in part") if is_partial else ""
+        return self.label("protest outcome", outcome) + suffix
+
     def tie_note(self, tie: str, other: str = "") -> str:
         """Return how equal totals were ranked. *other* names the unit with the same total."""
         level = self.t(f"Bằng điểm với {other}", f"A tie with {other}")

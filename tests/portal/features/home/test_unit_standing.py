@@ -109,6 +109,8 @@ async def test_a_protest_and_its_answer_follow_the_first_reason(offices, answer,
     text = await standing(member)
     assert f"Tạm tính {total} điểm" in text
     assert re.search(f"ghi 51,0 điểm.*Thiếu minh chứng.*AA trả lời ngày [\\d/]+: {words}", text)
+    page = (await member.client.get(f"/nam/{CYCLE}/don-vi/DD")).text
+    assert ("một phần" in page) == ("một phần" in words)
 
 
 async def test_a_signed_protest_leads_to_no_task_that_the_desk_does_not_ask_for(offices):
