@@ -187,7 +187,7 @@ def test_a_colleagues_open_key_signs_nothing_for_another_office(page: Page, desk
     open_form(page, "Nộp báo cáo: Báo cáo năm")
     page.locator("#o-summary").fill("Hoàn thành kế hoạch năm")
     click_on(page, "Kiểm tra và xem lại")
-    expect(page.locator("#key")).to_contain_text("của cơ quan khác")
+    expect(page.locator("#key")).to_contain_text("cho cơ quan khác")
     assert page.locator("#sign").is_disabled()
     opens_key(page, desk, "HGI")
     signs(page)

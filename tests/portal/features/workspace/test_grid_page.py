@@ -111,15 +111,20 @@ def test_a_change_made_after_the_review_opened_stops_the_signature(page, desk, n
     expect(page.locator(".changes tbody tr")).to_have_text(["Đơn vị AA, 1.1: Cụm chấm 12 11"])
 
 
-def test_on_a_phone_the_criterion_stays_beside_the_cell_that_is_edited(page, desk):
+def test_on_a_phone_the_criterion_stays_in_view_of_the_cell_that_is_edited(page, desk):
     page.set_viewport_size({"width": 360, "height": 740})
     open_tab(page, desk, "diem?don-vi=AA")
 
     for key in ("ghi-chu/AA/1.1", "tu-cham/AA/1.1"):
         cell(page, key).focus()
 
-        name = cell(page, key).locator("xpath=ancestor::tr/th").bounding_box()
-        assert 0 <= name["x"] < name["x"] + name["width"] <= cell(page, key).bounding_box()["x"] + 1
+        heading = cell(page, key).locator("xpath=ancestor::tr/th")
+        name, edited = heading.bounding_box(), cell(page, key).bounding_box()
+        expect(heading).to_be_in_viewport(ratio=1)
+        assert edited["x"] + edited["width"] <= 360
+        is_beside = name["x"] + name["width"] <= edited["x"] + 1
+        is_above = name["y"] + name["height"] <= edited["y"] + 1
+        assert is_above if key.startswith("ghi-chu") else is_beside
 
 
 def test_what_is_typed_before_the_script_arrives_joins_the_draft(page, desk):
