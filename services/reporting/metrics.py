@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
@@ -13,6 +14,7 @@ from services.reporting.projections.keys.keys import (
 from services.reporting.projections.log.parked import parked
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.clock import parse_instant
+from thidua.service._key_label import key_label
 from thidua.service.metrics import Figures, Metrics
 
 if TYPE_CHECKING:
@@ -37,11 +39,10 @@ class ReadModelMetrics(Figures):
             "change",
         )
         self._signing_keys = self.gauge(
-            "signing_key",
-            "1 for each active key of an authority or a service",
-            "kid",
-            "owner",
-            "spki",
+            "signing_key", "1 for each active key of an authority or a service", "digest"
+        )
+        self._single_keys = self.gauge(
+            "authorities_with_one_key", "authorities for which only one key can sign"
         )
 
     def refresh_from_database(self, engine: Engine) -> None:
@@ -58,8 +59,10 @@ class ReadModelMetrics(Figures):
                     self._key_changes.labels(*labels).set(parse_instant(time).timestamp())
                 active = list(list_server_side_keys(read))
             self._signing_keys.clear()
-            for key in active:
-                self._signing_keys.labels(*key).set(1)
+            for _, _, spki in active:
+                self._signing_keys.labels(key_label(spki)).set(1)
+            owners = Counter(owner for _, owner, _ in active if owner.startswith("/authorities/"))
+            self._single_keys.set([*owners.values()].count(1))
         except (SQLAlchemyError, NoReadModelsError):
             self._database_up.set(0)
         else:

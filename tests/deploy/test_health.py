@@ -35,6 +35,7 @@ from services.tools.operations.status import (
 from tests.deploy.healthy_system import BACKED_UP, DISK, DOOR, HOST, LATEST, MEMORY, WELL
 from tests.support.languages import assert_only
 from thidua._language import Language, both, in_language, join
+from thidua.service._key_label import key_label
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
@@ -354,13 +355,14 @@ def test_the_vietnamese_status_has_vietnamese_reasons_and_local_times() -> None:
 @pytest.mark.parametrize(
     ("kids", "passwords", "expected"),
     [
-        (["root"], (), ["but not yet: BNV/root;", "only one key (BNV/root)"]),
-        (["root", "van-thu"], ("database_url",), ["but not yet: BNV/root, database_url;"]),
+        (["root"], (), ["but not yet: 1 other key;", "only one key"]),
+        (["root", "van-thu"], ("database_url",), ["but not yet: 1 other key, database_url;"]),
         (["root-2", "van-thu"], (), []),
     ],
 )
 def test_the_status_warns_of_secrets_to_replace_and_of_a_single_key(kids, passwords, expected):
-    keys = {("thidua_signing_key", f"BNV/{kid}\t/authorities/BNV\t{kid}"): 1.0 for kid in kids}
+    keys = {("thidua_signing_key", key_label(kid)): 1.0 for kid in kids}
+    keys["thidua_authorities_with_one_key", ""] = float(len(kids) == 1)
     caretaker = replace(WELL.caretaker, retired_keys=("root",), retired_passwords=passwords)
     now = replace(WELL, figures={**WELL.figures, "keys": keys}, caretaker=caretaker)
     warnings = assess_health(now, now, HOST).warnings

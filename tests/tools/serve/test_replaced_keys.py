@@ -96,11 +96,11 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
         archive = served.wait_until_verifiable(record_new_unit(served.url, root)).public
         assert [audit(archive, paper) for paper in papers] == [(0, True), (0, True), (0, False)]
 
-        remaining = f"not yet: {AUTHORITY}/root, services/door;"
+        remaining = "the log's key was replaced, but not yet: 2 other keys;"
         wait_until(lambda: remaining in warnings(served), lambda: warnings(served))
-        assert f"only one key ({AUTHORITY}/root)" in warnings(served)
+        assert "only one key" in warnings(served)
         succeeded(served.admin("log", "replace-door-key", "services/door-2", "--yes"))
-        wait_until(lambda: f"not yet: {AUTHORITY}/root;" in warnings(served), "the door's step")
+        wait_until(lambda: "not yet: 1 other key;" in warnings(served), "the door's step")
         succeeded(served.admin("backup", tmp_path / "backup-3", "--keys", tmp_path / "keys-3"))
 
     for number in (1, 2):

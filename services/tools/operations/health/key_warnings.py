@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from services.tools.operations.keys.retired_secrets import TASK
 from thidua._language import both, concat
+from thidua.service._key_label import key_label
+from thidua.words._plurals import format_count
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator, Sequence
 
     from services.tools.operations.health.assessment import HealthSnapshot
-
-_KEY_METRIC: Final = "thidua_signing_key"
 
 
 def key_warnings(snapshot: HealthSnapshot) -> Iterator[str]:
@@ -26,31 +26,30 @@ def key_warnings(snapshot: HealthSnapshot) -> Iterator[str]:
                     "its new key is not registered, so whatever it must sign waits; log replace-keys prints what the authority must sign",
                 ),
             )
-    active = _read_active_keys(snapshot)
     if snapshot.caretaker is not None:
-        retired = snapshot.caretaker.retired_keys
-        kids = sorted(kid for spki, (kid, _) in active.items() if spki in retired)
-        if remaining := [*kids, *snapshot.caretaker.retired_passwords]:
-            text = both(
-                "đã thay khóa của sổ nhưng chưa thay", "the log's key was replaced, but not yet"
-            )
-            yield concat(text, f": {', '.join(remaining)}; ", TASK)
-    owners = [owner for _, owner in active.values()]
-    for kid, owner in sorted(active.values()):
-        if owner.startswith("/authorities/") and owners.count(owner) == 1:
-            code = owner.rpartition("/")[2]
-            yield both(
-                f"chỉ có một khóa ({kid}) ký được cho {code}; hãy mời thêm một người, vì mất khóa đó thì không ai ký được nữa",
-                f"only one key ({kid}) can sign for {code}; invite a second person, because its loss would leave nobody",
-            )
+        retired = [
+            spki
+            for spki in snapshot.caretaker.retired_keys
+            if _highest(snapshot, "thidua_signing_key", key_label(spki))
+        ]
+        if retired or snapshot.caretaker.retired_passwords:
+            yield _unfinished_replacement(len(retired), snapshot.caretaker.retired_passwords)
+    if _highest(snapshot, "thidua_authorities_with_one_key"):
+        yield both(
+            "có cơ quan chủ trì chỉ có một khóa ký được; hãy mời thêm một người, vì mất khóa đó thì không ai ký được nữa",
+            "an authority has only one key that can sign; invite a second person, because its loss would leave nobody",
+        )
 
 
-def _read_active_keys(snapshot: HealthSnapshot) -> Mapping[str, tuple[str, str]]:
-    """Return the name and the owner of each active signing key of an authority or a service, by its public key."""
-    labels = (
-        label.split("\t")
-        for figures in snapshot.figures.values()
-        for metric, label in figures
-        if metric == _KEY_METRIC
+def _unfinished_replacement(keys: int, passwords: Sequence[str]) -> str:
+    vi = ", ".join([f"{keys} khóa khác", *passwords] if keys else passwords)
+    en = ", ".join([format_count(keys, "other key"), *passwords] if keys else passwords)
+    text = both(
+        f"đã thay khóa của sổ nhưng chưa thay: {vi}; log replace-keys in các việc còn lại",
+        f"the log's key was replaced, but not yet: {en}; log replace-keys lists them",
     )
-    return {spki: (kid, owner) for kid, owner, spki in labels}
+    return concat(text, "; ", TASK)
+
+
+def _highest(snapshot: HealthSnapshot, metric: str, label: str = "") -> float:
+    return max((one.get((metric, label), 0) for one in snapshot.figures.values()), default=0)
