@@ -87,7 +87,7 @@ class LossNotAcceptedError(ArchiveFaultError):
 
 @command_help(
     """
-    Khôi phục sổ trên một máy trống, từ bản sao khóa và các bản sao lưu.
+    Khôi phục sổ trên máy trống từ khóa và bản sao lưu.
 
     Lệnh chọn bản sao lưu có nhiều mục nhất, kiểm tra, cho xem kế hoạch rồi hỏi một lần. Lệnh không ghi đè sổ
     nào, và chạy lại được nếu bị gián đoạn. Với Compose, chạy deploy/admin recover.
@@ -182,7 +182,7 @@ def recover(
     rehearsal_redis: Annotated[str | None, typer.Option(hidden=True)] = None,
 ) -> None:
     """
-    Recover the log on an empty machine, from the copy of the keys and the backups.
+    Recover the log on an empty machine from keys and backups.
 
     The command chooses the backup with the most entries, verifies it, shows its plan and asks once. It overwrites
     no log, and can be run again after an interruption. With Compose, run deploy/admin recover.
