@@ -114,7 +114,7 @@ def test_a_deduction_links_to_a_protest_that_shows_it_and_takes_files(client):
         for task in client.tasks(unit)
         if task.event_name == "adjustment-protested"
     )
-    assert f'{task.name}">Kiến nghị</a>' in client.get(f"{DESK}/{unit}").text
+    assert f'{task.name}">Kiến nghị<' in client.get(f"{DESK}/{unit}").text
     form = client.get(f"{DESK}/{unit}/{task.name}").text
     assert 'class="answered" open' in form
     assert 'data-name="evidence"' in form

@@ -186,7 +186,9 @@ async def test_a_resumed_conference_keeps_the_attendance_of_its_first_sitting(tm
     path = f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/{CONFERENCE}"
     vote, minutes = await fetch(story, tmp_path, data_of("co-bo"), path)
     assert vote["conference"]["absent"] == [SEVENTH]
-    assert "Hà Giang vắng mặt" in minutes
+    first, _, resumed = minutes.partition("Khi họp lại")
+    assert "Hà Giang" not in first.rpartition("Vắng mặt:")[2]
+    assert "Hà Giang" in resumed.partition("Vắng mặt:")[2].partition("Chủ trì")[0]
 
 
 async def test_a_list_entered_afterwards_from_paper_corrects_the_record(tmp_path):
