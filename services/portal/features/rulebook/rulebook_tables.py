@@ -15,7 +15,7 @@ from services.portal.core.workspace.cells import (
     number_cell,
 )
 from services.portal.features.rulebook.further_rules import folded_table
-from services.portal.features.rulebook.stated_rules import question_name, stated_rulebook
+from services.portal.features.rulebook.stated_rules import question_names, stated_rulebook
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -72,7 +72,10 @@ def _with_limit(year: YearEditor, hands: Cell) -> Cell:
     rulebook = year.frame.rulebook
     if rulebook is None or not rulebook.by_hands:
         return hands
-    if all(question.about in rulebook.by_hands for question in rulebook.voting.questions):
+    names = question_names(year)
+    asked = [question.about for question in rulebook.voting.questions if question.about in names]
+    allowed = [about for about in asked if about in rulebook.by_hands]
+    if allowed == asked:
         return hands
-    names = "; ".join(question_name(year, about) for about in rulebook.by_hands)
-    return replace(hands, note=f"{year.t('Chỉ với', 'Only for')}: {names}.")
+    listed = "; ".join(names[about] for about in allowed) or year.t("không nội dung nào", "none")
+    return replace(hands, note=f"{year.t('Chỉ với', 'Only for')}: {listed}.")

@@ -49,12 +49,13 @@ def stated_regulation(year: YearEditor) -> Iterator[Table]:
         yield from _table(title, "chi-tiet-quy-dinh", _regulation(year, year.regulation))
 
 
-def question_name(year: YearEditor, about: str) -> str:
-    """Return the name of a title, or of the election to an office."""
-    if about in {"chair", "deputy"}:
-        return f"{year.t('Bầu', 'Election:')} {year.formatter.label('office', about)}"
+def question_names(year: YearEditor) -> dict[str, str]:
+    """Return the names of the year's titles and elections. A rulebook can still have a question on a removed title."""
     titles = year.regulation.titles if year.regulation else ()
-    return next((year.t(one.name_vi, one.name_en) for one in titles if one.code == about), about)
+    names = {title.code: year.t(title.name_vi, title.name_en) for title in titles}
+    for office in ("chair", "deputy"):
+        names[office] = f"{year.t('Bầu', 'Election:')} {year.formatter.label('office', office)}"
+    return names
 
 
 def _table(
@@ -138,9 +139,11 @@ def _band(band: Band) -> str:
 def _voting(year: YearEditor, rulebook: RulebookAdoptedV5) -> Iterator[_Statement]:
     t = year.t
     rules = rulebook.voting
+    names = question_names(year)
     for question in rules.questions:
-        by_hands = question.about in rulebook.by_hands
-        yield question_name(year, question.about), _question(year, question, by_hands=by_hands)
+        if question.about in names:
+            by_hands = question.about in rulebook.by_hands
+            yield names[question.about], _question(year, question, by_hands=by_hands)
     yield (
         t("Số đơn vị trong Ban kiểm phiếu", "Units on the counting board"),
         [f"{rules.board_size}"],
@@ -176,7 +179,7 @@ def _regulation(year: YearEditor, regulation: RegulationIssuedV4) -> Iterator[_S
     t = year.t
     label = year.formatter.label
     for title in regulation.titles:
-        yield question_name(year, title.code), _title(year, title)
+        yield t(title.name_vi, title.name_en), _title(year, title)
     for name in get_args(DeadlineName):
         if deadline := getattr(regulation.deadlines, name):
             counts = label("limit counts", deadline.counts)
@@ -204,7 +207,8 @@ def _title(year: YearEditor, title: TitleV3) -> Iterator[str]:
         }
         yield f"{t('Chỉ tặng cho', 'Only for')} {', '.join(holders[one] for one in title.holders)}."
     if title.excludes:
-        others = ", ".join(question_name(year, code) for code in title.excludes)
+        names = question_names(year)
+        others = ", ".join(names.get(code, code) for code in title.excludes)
         yield f"{t('Không tặng cùng năm với', 'Not in the same year as')} {others}."
     if not title.council:
         yield t("Không cần Hội đồng bỏ phiếu.", "The council does not vote on it.")
