@@ -109,6 +109,16 @@ def test_a_harmless_repair_has_an_intact_log_no_difference_and_no_conclusion(yea
     assert "Sơn La: Gave no receipts" in explained.stdout
 
 
+@pytest.mark.parametrize("missing", [0, 1])
+def test_the_verdict_says_that_the_lost_events_are_back_only_if_all_are(year, tmp_path, missing):
+    operator, lost = lose(year, "11-10 02:00", "11-10 12:00")
+    resend(operator, lost[: len(lost) - missing], "11-10 13:00")
+
+    conclusion = Audit(operator, tmp_path).report().conclusion
+
+    assert ("Those are back in the log" in conclusion) == (not missing)
+
+
 def test_strict_still_fails_a_harmless_repair(year, tmp_path):
     assert Audit(harmless_repair(year), tmp_path).verify("--strict").exit_code == 4
 

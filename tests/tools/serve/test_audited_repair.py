@@ -126,5 +126,6 @@ def test_a_lost_day_that_is_resent_in_the_wrong_order_is_left_to_the_auditor(tmp
     [page] = (tmp_path / "audit").glob("bao-cao-*")
     text = page.read_text(encoding="utf-8")
     assert "The log: all " in text
-    assert "lost events that the receipts show: 3. The replay found no difference" in text
+    assert "lost events that the receipts show: 3. Those are back in the log." in text
+    assert "The replay found no difference" in text
     assert "no receipt for 1 of the lost positions" in text

@@ -93,7 +93,10 @@ class RepairReview:
         for event in self._find_delayed_events():
             logged = returned.get(event.hash, self._tail.by_hash[event.hash])
             concerns.add_delay(event, logged, outcome.last_days.get(event.hash))
-        return self._report(outcome, obstacle, concerns.finish(outcome.gaps, silent))
+        back = {one.hash for one in returned.values() if one.refusal is None}
+        are_back = all(lost.hash in back for lost in self._lost)
+        found = concerns.finish(outcome.gaps, silent)
+        return self._report(outcome, obstacle, found, are_back=are_back)
 
     def check_one_office(self) -> tuple[Caveat, dict[str, Logged]]:
         """Return the finding on one office's receipts, a warning if its events are back, and each one's entry."""
@@ -229,11 +232,16 @@ class RepairReview:
         return returned
 
     def _report(
-        self, outcome: Replayed, obstacle: str | None = None, concerns: tuple[Concern, ...] = ()
+        self,
+        outcome: Replayed,
+        obstacle: str | None = None,
+        concerns: tuple[Concern, ...] = (),
+        *,
+        are_back: bool = False,
     ) -> Caveat:
         difference = outcome.difference
         kind, text = wording.describe_replay(self._names, outcome, obstacle)
-        lead = wording.describe_loss(self._restores, len(self._lost))
+        lead = wording.describe_loss(self._restores, len(self._lost), are_back=are_back)
         caveat = loss_caveat(kind, self._restores[0], join(" ", [lead, text]), concerns)
         fields = [
             {"path": "/".join(path), "would": str(would), "has": str(has)}

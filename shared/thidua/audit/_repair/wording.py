@@ -62,6 +62,7 @@ ONE_OFFICE: Final = both(
     "Các sự kiện bị mất của các biên nhận này đã trở lại sổ. Kết quả vẫn có thể đã thay đổi; hãy giữ các biên nhận cho người kiểm tra.",
     "The lost events of these receipts are back in the log. Results may still have changed, so keep the receipts for the auditor.",
 )
+_ALL_BACK: Final = both("Các sự kiện đó đã trở lại sổ.", "Those are back in the log.")
 _NO_DIFFERENCE: Final = both(
     "Việc xét lại không tìm thấy khác biệt, nhưng kết quả vẫn có thể đã khác, vì cách này không có khả năng phát hiện sự kiện thiếu biên nhận hay ảnh hưởng của việc gia hạn, nhập lại, và không so các ghi chú trễ hạn.",
     "The replay found no difference, but it cannot see events without receipts, or the effect of people's reactions, and compares no marks of lateness.",
@@ -88,11 +89,13 @@ def describe_unexamined(restore: Cause) -> str:
     )
 
 
-def describe_loss(restores: Sequence[Cause], count: int) -> str:
+def describe_loss(restores: Sequence[Cause], count: int, *, are_back: bool) -> str:
     sentence = both(
         "Sổ được khôi phục lúc {0}; biên nhận cho thấy {1} sự kiện bị mất.",
         "The log was restored at {0}; lost events that the receipts show: {1}.",
     )
+    if are_back:
+        sentence = join(" ", [sentence, _ALL_BACK])
     return fill(sentence, list_some([format_time(one.restored_ms) for one in restores]), count)
 
 
