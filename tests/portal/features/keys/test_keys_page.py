@@ -109,6 +109,8 @@ def test_the_file_that_keygen_prints_is_accepted(
     visit(page, desk, "/dang-ky")
     page.locator("#request-file").set_input_files(tmp_path / "a.json")
     expect(page.locator("#asked-kid")).to_have_text(f"{AUTHORITY}/app")
+    page.locator("#ask button").click()
+    expect(page.locator("#confirm")).to_be_visible()
     page.locator("#request-file").set_input_files(tmp_path / "a.pem")
     expect(page.locator("#confirm")).to_be_hidden()
     expect(page.locator("#line")).to_have_value("")
