@@ -183,8 +183,8 @@ export async function requeueLostEvents({ door, origin }) {
 }
 
 /** Store an event that was recorded without `signAndSend`, so that it can be resent after a restore. */
-export function keepRecorded(origin, kid, { event, token, hash }, receipt) {
-  const item = { id: outboxId(origin, event.id), origin, service: serviceOf(event.type), kid, event, called: null, earlier: [] };
+export function keepRecorded(origin, kid, { event, token, hash }, receipt, called = null) {
+  const item = { id: outboxId(origin, event.id), origin, service: serviceOf(event.type), kid, event, called, earlier: [] };
   return storeOutcome({ ...item, token, hash, told: true }, "recorded", { ...receipt, hash });
 }
 

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.site.open_pledge import WORDS, pledge_is_open, said, sits_down
-from tests.portal.support.clicking import click_on, open_form
+from tests.portal.support.clicking import click_on, follow, open_form
 from tests.portal.support.open_desk import OpenDesk
 from tests.shared.browser.axe import barriers
 from thidua.contracts import pledges as p
@@ -120,6 +120,10 @@ def test_what_was_signed_before_the_lid_closed_is_told_by_its_name_on_the_next_d
     assert "Ký giao ước, Sở VHTTDL Lạng Sơn" in page.locator("#pending").inner_text()
     assert len(said(desk, p.PledgeSigned, "LSN")) == 1
     assert page.evaluate("Object.keys(localStorage).filter((one) => one.includes('pledge'))") == []
+    tasks = page.locator(".tasks li", has_text="Ký giao ước")
+    before = tasks.count()
+    follow(page.get_by_role("link", name="Tải lại trang"))
+    assert tasks.count() < before
 
 
 def test_a_form_in_two_tabs_is_one_event(page: Page, desk: OpenDesk) -> None:

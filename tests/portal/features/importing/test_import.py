@@ -175,7 +175,7 @@ def test_a_list_still_finds_a_unit_whose_name_was_corrected(clerk):
 
 
 @pytest.mark.page
-def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk):
+def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk, errors):
     clerk.desk.sit_down(page)
 
     def review_rows():
@@ -198,6 +198,14 @@ def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk):
     assert len(clerk.desk.door.raw) == before + 5
     review_rows()
     expect(page.locator("#unchanged")).to_be_visible()
+
+    # A restored log does not know the last receipt, so the desk sends that event again.
+    heading = page.locator("h1").inner_text()
+    unknown = {"code": "RECEIPT_UNKNOWN", "retryable": False}
+    page.route("**/v1/receipts/*", lambda route: route.fulfill(status=404, json=unknown), times=1)
+    page.goto(clerk.desk.url(DESK))
+    expect(page.locator("#pending .result")).to_contain_text(heading)
+    assert "404" in errors.pop()
 
 
 @pytest.mark.page

@@ -144,8 +144,9 @@ export class BatchSender {
       return;
     }
     if (results.some(isRecorded)) keepLatestCheckpoint(this.origin);
+    const called = document.querySelector("h1")?.textContent.trim();
     // A storage error must not hide the outcome.
-    await Promise.allSettled(results.map((result, index) => isRecorded(result) && keepRecorded(this.origin, signer.kid, signed[index], result)));
+    await Promise.allSettled(results.map((result, index) => isRecorded(result) && keepRecorded(this.origin, signer.kid, signed[index], result, called)));
     let failure = null;
     results.forEach((result, index) => {
       const event = run[index];

@@ -7,7 +7,7 @@ import { linkRefusal, momentOf, sentences } from "./problems.js";
 import { watchPending } from "./sending.js";
 
 const shown = document.getElementById("pending");
-const { origin, root, signed, entry } = shown.dataset;
+const { origin, root, signed, entry, outdated } = shown.dataset;
 
 /** Describe an event's outcome, with a link to its entry once it is recorded. */
 function told({ event, called, receipt, problem, waiting }) {
@@ -16,6 +16,12 @@ function told({ event, called, receipt, problem, waiting }) {
   const what = `${called ?? event.type.split(".")[2]}, ${signed} ${momentOf(event.time)}: `;
   line.append(what, receipt ? entryLink(entry, receipt.position) : sentences({ problem }));
   linkRefusal(line, { problem });
+  return line;
+}
+
+function reloadLink() {
+  const line = document.createElement("p");
+  line.append(Object.assign(document.createElement("a"), { href: location.pathname, textContent: outdated }));
   return line;
 }
 
@@ -28,6 +34,8 @@ export function tellPending(isToldHere = () => false) {
       if (one.receipt) dropSigned(one.event.id);
       if (!isToldHere(one)) lines.set(one.event.id, told(one));
     }
+    // The desk's tasks were listed before these events were recorded.
+    if (outdated && results.some(({ receipt }) => receipt)) lines.set("reload", reloadLink());
     shown.replaceChildren(...lines.values());
   });
 }
