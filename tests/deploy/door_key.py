@@ -6,7 +6,7 @@ import json
 from contextlib import closing
 from typing import TYPE_CHECKING, Final
 
-from tests.deploy.manual import run_block
+from tests.deploy.manual import DELETING_DATABASE, run_block, type_in
 from tests.deploy.proof import require
 from tests.deploy.registrar import registration
 from thidua.client.door_client import DoorClient
@@ -88,7 +88,7 @@ def _replace_passwords(stack: Stack, names: list[str]) -> None:
     stack.compose("down")
     stack.as_root(f"cd secrets && rm {' '.join(names)}")
     if "postgres_password" in names:
-        run_block(stack, "deploy/admin delete-volumes postgres")
+        type_in(stack, stack.folder, DELETING_DATABASE)
     stack.up()
     kept = before & set(stack.as_root(digests).splitlines())
     require(not kept, kept)

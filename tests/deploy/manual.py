@@ -39,14 +39,16 @@ BLOCK: Final = re.compile(
     r"^(?:<!-- not run in the test: (?P<why>[^\n]*) -->\n)?```(?P<language>\w*)\n(?P<text>.*?)^```",
     re.MULTILINE | re.DOTALL,
 )
-RESETTING_DATABASE: Final = ("make down", "deploy/admin delete-volumes postgres-17-data")
+DELETING_DATABASE: Final = "deploy/admin delete-volumes postgres-17-data"
+RESETTING_DATABASE: Final = ("make down", DELETING_DATABASE)
 NOT_RUN: Final = {
     "make down": "in the table of commands: what follows needs the stack; it is run with the lost database",
     "docker compose up": "it does not end; tests/deploy/fresh_clone.py runs it",
-    "deploy/admin delete-volumes postgres-17-data": "it needs a stopped stack; it is run with the lost database",
+    DELETING_DATABASE: "it needs a stopped stack; it is run with the lost database",
     "deploy/admin delete-volumes redis-data archive postgres-17-data evidence notifications --yes": "it deletes the log; tests/deploy/not_root.py runs it",
     "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
     "make -C ~/thidua server": "it is for thidua serve",
+    "thidua recover": "a command's name; tests/tools/recover runs it",
     "thidua log authority-keys": "a command's name",
     "thidua backups delete-series": "a command's name",
     "thidua backups try-folder": "a command's name",
@@ -56,6 +58,7 @@ NOT_RUN: Final = {
     "thidua explain": "a command's name; an auditor runs it on a copy of the archive",
     "thidua verify": "a command's name; an auditor runs it on a copy of the archive",
     "deploy/admin log invite --revoke KEY": "it needs a stolen key",
+    "deploy/admin log invite --revoke BVHTTDL/root": "the later steps need the root key",
     "docker compose": "a command's name",
     "docker image rm": "a command's name",
     "sudo mount /mnt/nas": "it needs a NAS; tests/shares/machine.py mounts one",

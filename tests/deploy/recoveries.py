@@ -161,4 +161,7 @@ def _roll_back(clone: Checkout, release: str, backup: str) -> None:
         " | sudo tar -x -C deploy/secrets ./founding/keys/door.pem",
     )
     clone.run(f"git switch --detach {release}")
-    clone.run(find_command("deploy/admin restore ").replace("2026-11-25", f"scheduled/{backup}"))
+    restore = find_command("deploy/admin restore /backups/2026-11-25 --verify")
+    # This backup is in the folder, so the line that fetches one from a bucket is left out.
+    restore = "\n".join(line for line in restore.splitlines() if "backups fetch" not in line)
+    clone.run(restore.replace("2026-11-25", f"scheduled/{backup}"))

@@ -33,6 +33,15 @@ def test_most_of_the_manual_is_run_and_the_runbooks_wholly() -> None:
     ]
 
 
+def test_each_command_that_the_suite_looks_up_is_in_the_manual_once() -> None:
+    sources = "\n".join(path.read_text("utf-8") for path in (ROOT / "tests/deploy").glob("*.py"))
+    lookups = re.findall(r"""(?:find_command\(|run_block\(stack, )(["'])(.+?)\1\)""", sources)
+    counts = {words: sum(words in one.text for one in ALL) for _, words in lookups}
+
+    assert len(counts) > 15
+    assert {words: count for words, count in counts.items() if count != 1} == {}
+
+
 def test_to_restore_everything_of_ours_is_stopped() -> None:
     [restore] = [one.text for one in ALL if " log restore " in one.text and one.section == LOST]
     assert restore.startswith("make down\n")
