@@ -151,6 +151,7 @@ def rules_of(values: Mapping[Item, Any], year: int, judge: int) -> model.Rules:
         quorum=book.quorum,
         multiple=titles.multiple,
         exempts_newcomers=judge >= 9,
+        excuses_leavers=judge >= 11,
     )
 
 

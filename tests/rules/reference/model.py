@@ -7,7 +7,7 @@ the facts were entered, who entered them and how often they were corrected canno
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from fractions import Fraction
 from math import ceil, floor
@@ -52,6 +52,7 @@ class Rules:
 
     The ``threshold`` and the ``quorum`` are shares of all members. A title pays ``multiple`` base salaries.
     From judge version 9, a deadline does not bind a unit that joined after it (``exempts_newcomers``).
+    From version 11, a unit that left without complete scores counts as having left, whenever it was scored (``excuses_leavers``).
     """
 
     criteria: tuple[Criterion, ...]
@@ -66,6 +67,7 @@ class Rules:
     quorum: Share = Share()  # noqa: RUF009 - immutable
     multiple: Number = 1
     exempts_newcomers: bool = True
+    excuses_leavers: bool = True
 
 
 class Decision(NamedTuple):
@@ -167,7 +169,8 @@ def ranking(facts: Facts) -> Ranking:
     """Rank the members by their totals and then by the tie steps. Units that are still equal share a rank."""
     rows, order, left_out = {}, {}, {}
     for unit in members(facts):
-        if left_unscored(unit, facts.year):
+        is_excused = facts.rules.excuses_leavers and unit.scores is None
+        if left_unscored(replace(unit, scored=None) if is_excused else unit, facts.year):
             left_out[unit.code] = "left"
         elif not (unit.registered or unit.is_agreed):
             left_out[unit.code] = "not-registered"

@@ -76,6 +76,10 @@ def test_a_year_ends_right_when_a_scored_unit_is_dissolved_before_its_registrati
     assert play(Year(859413016, 9, moves)).fault is None
 
 
+def test_a_dissolved_unit_whose_agreed_scores_were_withdrawn_is_left_out_as_having_left():
+    assert play(generated(377702503)).fault is None
+
+
 def failing_under_version_3(fault):
     """Return a year that has *fault*, and no fault at all without its cause."""
     only, *kind = FAULTS_OF_VERSION_3[fault]
