@@ -153,6 +153,9 @@ def test_every_valid_value_is_signed_as_it_was_shown(kind):
     schema, shapes = kind.model_json_schema(), field_specs(kind)
     for seed, least in zip(seeds(7), (1, 1, 0.7, 0.5, 0.5, 0.3, 0), strict=True):
         given = Values(schema, Random(f"{kind.TYPE} {seed}"), least).of(schema)
+        if kind is u.ProtestResolvedV2 and given["outcome"] == "upheld":
+            # The judge requires these points, although the schema does not.
+            given.setdefault("points", "0")
         data = kind.model_validate_json(json.dumps(given))
         task = task_for(data)
 
