@@ -38,7 +38,7 @@ class NotTrimmedError(ThiduaError):
     remedy = both("Chưa cắt gì.", "Nothing was trimmed.")
 
     def __init__(self, vi: str, en: str) -> None:
-        super().__init__(f"{vi} / {en}")
+        super().__init__(both(vi, en))
 
 
 @dataclass(frozen=True, slots=True)

@@ -355,8 +355,12 @@ def test_the_vietnamese_status_has_vietnamese_reasons_and_local_times() -> None:
 @pytest.mark.parametrize(
     ("kids", "passwords", "expected"),
     [
-        (["root"], (), ["but not yet: 1 other key;", "only one key"]),
-        (["root", "van-thu"], ("database_url",), ["but not yet: 1 other key, database_url;"]),
+        (["root"], (), ["still to be replaced: 1 other key;", "only one key"]),
+        (
+            ["root", "van-thu"],
+            ("database_url",),
+            ["still to be replaced: 1 other key, database_url;"],
+        ),
         (["root-2", "van-thu"], (), []),
     ],
 )

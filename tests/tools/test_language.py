@@ -2,10 +2,15 @@
 
 import io
 import pickle
+from types import SimpleNamespace
 
 import pytest
 
+from services.archive.trimming import NotTrimmedError
+from services.tools.operations.log.authority_keys import KeyNotRegisteredError
+from services.tools.operations.log.judge_version import VersionNotActivatedError, _describe_changes
 from services.tools.operations.log.log_commands import load_trust_policy
+from services.tools.operations.recovery.clear_alarm import AlarmNotClearedError
 from services.tools.operations.recovery.restore_log import NotRestoredError
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.link import InvitationLink
@@ -18,6 +23,7 @@ from thidua.cli.answers import fail, held_line
 from thidua.cli.events import sign_event
 from thidua.client.publisher_client import Flushed
 from thidua.client.validation import FormFaultsError
+from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.errors import RejectError, SettingsError, ThiduaError
 from thidua.refusals.fact_words import expectation
 
@@ -98,6 +104,30 @@ def test_a_missing_file_is_explained_in_vietnamese_only_if_that_is_chosen(read, 
 def test_an_invalid_event_points_to_the_examples_if_a_language_is_chosen(language):
     advice = in_language(FormFaultsError([])._printed_advice(), language)
     assert ("/tro-giup/su-kien" in advice) == (language is not None)
+
+
+REFUSAL = SimpleNamespace(
+    outcome="refused", document={"detail_vi": "thiếu", "detail_en": "missing"}
+)
+
+
+@pytest.mark.parametrize(
+    ("error", "prefix"),
+    [
+        (VersionNotActivatedError("units", 2, REFUSAL), "units/2: "),
+        (KeyNotRegisteredError("A/2", REFUSAL), "A/2: "),
+        (AlarmNotClearedError("thiếu", "missing"), ""),
+        (NotTrimmedError("thiếu", "missing"), ""),
+    ],
+)
+def test_an_operators_refusal_is_printed_in_the_chosen_language(error, prefix):
+    assert str(error) == f"{prefix}thiếu / missing"
+    assert in_language(message_of(error), Language.EN) == f"{prefix}missing"
+
+
+def test_the_changes_of_a_judge_version_are_listed_in_the_chosen_language():
+    lines = [in_language(line, Language.EN) for line in _describe_changes([("units", NEWEST)])]
+    assert lines == [f"version {NEWEST}:", *(f"  - {change.en}" for change in CHANGES[NEWEST])]
 
 
 def test_the_texts_that_a_program_gets_are_plain_strings():

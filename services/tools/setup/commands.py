@@ -21,6 +21,7 @@ from services.tools.operations.founding.new_log import (
 from services.tools.operations.founding.policy_file import prepare_paper_record
 from services.tools.operations.init import init
 from services.tools.operations.keys.root_key import publisher_with_root_key
+from services.tools.operations.log.refusals import describe_refusal
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
     AUTHORITY,
@@ -386,8 +387,5 @@ def publish_registry_event(door: DoorClient, publisher: Publisher, data: EventDa
     if reply.document.get("code") is None:
         reply = door.send(jws)
     if reply.outcome != "recorded":
-        details = (
-            reply.document.get(f"detail_{language}") or reply.outcome for language in ("vi", "en")
-        )
-        raise InvitationRefusedError(" / ".join(details))
+        raise InvitationRefusedError(describe_refusal(reply))
     publisher.entered(data.TYPE, jws)

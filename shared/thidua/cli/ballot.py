@@ -76,7 +76,7 @@ class NotOpenError(RejectError):
     )
 
     def __init__(self, vi: str, en: str) -> None:
-        super().__init__(f"{vi} / {en}")
+        super().__init__(both(vi, en))
 
 
 @app.command("credential")

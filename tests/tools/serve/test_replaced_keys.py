@@ -96,7 +96,7 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
         archive = served.wait_until_verifiable(record_new_unit(served.url, root)).public
         assert [audit(archive, paper) for paper in papers] == [(0, True), (0, True), (0, False)]
 
-        remaining = "the log's key was replaced, but not yet: 2 other keys;"
+        remaining = "the log's key was replaced; still to be replaced: 2 other keys;"
         wait_until(lambda: remaining in warnings(served), lambda: warnings(served))
         assert "only one key" in warnings(served)
         succeeded(served.admin("log", "replace-door-key", "services/door-2", "--yes"))

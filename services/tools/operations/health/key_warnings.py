@@ -46,7 +46,7 @@ def _unfinished_replacement(keys: int, passwords: Sequence[str]) -> str:
     en = ", ".join([format_count(keys, "other key"), *passwords] if keys else passwords)
     text = both(
         f"đã thay khóa của sổ nhưng chưa thay: {vi}; log replace-keys in các việc còn lại",
-        f"the log's key was replaced, but not yet: {en}; log replace-keys lists them",
+        f"the log's key was replaced; still to be replaced: {en}; log replace-keys lists them",
     )
     return concat(text, "; ", TASK)
 

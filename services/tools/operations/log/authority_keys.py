@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.log.refusals import describe_refusal
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.key_registering import confirm
@@ -30,10 +31,7 @@ class KeyNotRegisteredError(RejectError):
     """The key registration was refused."""
 
     def __init__(self, kid: str, reply: Reply) -> None:
-        document = reply.document
-        super().__init__(
-            f"{kid}: {document.get('detail_vi') or reply.outcome} / {document.get('detail_en') or reply.outcome}"
-        )
+        super().__init__(concat(f"{kid}: ", describe_refusal(reply)))
 
 
 class WrongKeyOwnerError(RejectError):

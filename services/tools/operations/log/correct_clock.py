@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.log.refusals import describe_refusal
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo
@@ -33,12 +34,9 @@ class ClockNotCorrectedError(RejectError):
     )
 
     def __init__(self, reply: Reply) -> None:
-        document = reply.document
-        message = both(
-            document.get("detail_vi") or reply.outcome, document.get("detail_en") or reply.outcome
-        )
+        message = describe_refusal(reply)
         # The judge's own words are about a date in the event, which the operator has not given.
-        if document.get("code") == Code.DATE_INVALID:
+        if reply.document.get("code") == Code.DATE_INVALID:
             message = both(
                 "Không sửa được: ngày ghi sai đầu tiên phải muộn hơn cả sự kiện liền trước lẫn hôm nay ít nhất một tuần. Nếu sai ít hơn, cứ để hệ thống chạy: sự kiện mới mang thời điểm nhận sai cuối cùng cho đến khi giờ thật vượt qua thời điểm đó.",
                 "This cannot be corrected: the first wrong date must be at least a week after both the event before it and today. After a smaller error, leave the system running: new events get the last wrong arrival time until the real time passes it.",

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.log.refusals import describe_refusal
 from thidua._language import both, concat
 from thidua._release import development_warning
 from thidua.cli._help import command_help
@@ -33,11 +34,7 @@ class VersionNotActivatedError(RejectError):
     """An error raised when the log refuses to switch to a newer version of the decision rules."""
 
     def __init__(self, service: str, version: int, reply: Reply) -> None:
-        document = reply.document
-        super().__init__(
-            f"{service}/{version}: {document.get('detail_vi') or reply.outcome} / "
-            f"{document.get('detail_en') or reply.outcome}"
-        )
+        super().__init__(concat(f"{service}/{version}: ", describe_refusal(reply)))
 
 
 @command_help(
@@ -168,5 +165,5 @@ def _describe_changes(steps: list[tuple[str, int]]) -> list[str]:
     lines = []
     for version in sorted({number for _, number in steps}):
         lines.append(concat(both("Phiên bản", "version"), f" {version}:"))
-        lines += [f"  - {change.vi} / {change.en}" for change in CHANGES[version]]
+        lines += [concat("  - ", both(change.vi, change.en)) for change in CHANGES[version]]
     return lines

@@ -25,6 +25,7 @@ from services.tools.operations.keys.door_key_files import DoorKeyFiles, public_k
 from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
 from services.tools.operations.log.judge_version import UNITS
 from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, run_with_log
+from services.tools.operations.log.refusals import describe_refusal
 from services.tools.operations.recovery.restore_log import LogToRestore, verify_for_restore
 from services.tools.operations.suggestions import Installation, Suggestion
 from thidua._language import both, concat, labelled
@@ -77,11 +78,7 @@ class StepNotRecordedError(RejectError):
     )
 
     def __init__(self, data: EventData, reply: Reply) -> None:
-        document = reply.document
-        super().__init__(
-            f"{data.TYPE}: {document.get('detail_vi') or reply.outcome} / "
-            f"{document.get('detail_en') or reply.outcome}"
-        )
+        super().__init__(concat(f"{data.TYPE}: ", describe_refusal(reply)))
 
 
 @dataclass(frozen=True, slots=True)

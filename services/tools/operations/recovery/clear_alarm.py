@@ -32,7 +32,7 @@ class AlarmNotClearedError(ThiduaError):
     remedy = both("Cảnh báo còn nguyên.", "The alarm is still raised.")
 
     def __init__(self, vi: str, en: str) -> None:
-        super().__init__(f"{vi} / {en}")
+        super().__init__(both(vi, en))
 
 
 async def clear_archive_alarm(
