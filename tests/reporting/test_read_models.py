@@ -17,6 +17,7 @@ from services.reporting.projections.keys.keys import all_keys
 from services.reporting.projections.log.refused import find_refused_event, refused_events
 from services.reporting.projections.log.timeline import find_timeline_entry, timeline_entries
 from services.reporting.projections.nominations import list_eligibility_results
+from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.officers.seats import officers_by_year, read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.members import list_cluster_members
@@ -459,6 +460,20 @@ def test_officers_go_through_the_years_with_dates(read: ReadSnapshot) -> None:
     assert following.history[0].on == "2020-11-21"
     assert following.chair.on == "2021-03-26"
     assert [one.year for one in officers_by_year(read, "BVHTTDL", "BGPB")] == [2021, 2020]
+
+
+@pytest.mark.parametrize("at", ["2020-01-02 08:00", "2021-03-25 23:59"])
+def test_an_entry_with_an_earlier_arrival_time_unseats_nobody(engine, at):
+    log = year_2020()
+    restored = u.LogRestored(position=len(log.raw), reason="Diễn tập khôi phục")
+    log.publish_event(MINISTRY, restored, at=at)
+
+    with read_snapshot(follow(engine, log)) as read:
+        chair = read_officers(read, NEXT).chair
+        assert (chair.unit, chair.status) == ("LCA", "recognised")
+        assert acting_officers(read, NEXT).units == ("LCA", "HGI")
+    outcome = read_cycle_outcome(engine, CYCLE)
+    assert (outcome["chair"], outcome["deputy"]) == ("LCA", "HGI")
 
 
 def test_a_refused_and_elected_anew_deputy_keeps_the_whole_history(engine: Engine) -> None:

@@ -20,6 +20,7 @@ from services.reporting.columns import (
 from services.reporting.projection import Projection
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.officers import (
+    list_officer_steps,
     officer_steps,
     read_officers_as_cycle_state,
     undone_namings,
@@ -28,8 +29,10 @@ from services.reporting.projections.registry.members import read_registry
 from services.reporting.projections.registry.units import memberships, units
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.deciding._dated_officers import has_later_steps
 from thidua.deciding._officers import ActingOfficers, officers_on, years_as_of
 from thidua.deciding.registry import Frame, Registry
 
@@ -116,11 +119,25 @@ def preload_officers(read: ReadSnapshot, cycles: Sequence[str]) -> None:
     read.preload(units, "unit", {row["unit"] for row in members})
 
 
+def officers_day(read: ReadSnapshot, frame: Frame) -> date:
+    """
+    Return the day of the last log entry, or that on which the year's last officer step arrived, if that is later.
+
+    Arrival times rise only within a service, or within a sandbox's subject. An entry such as ``log-restored``
+    can therefore be older than a step that the log already holds.
+    """
+    day = snapshot_day(read)
+    if not has_later_steps(frame, day):
+        return day
+    last_step = list_officer_steps(read, frame.subject)[-1]
+    return max(day, local_day(parse_instant(last_step.rx)))
+
+
 def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> ActingOfficers:
-    """Return the acting chair and deputies of *cycle* on *day*, by default the date of the last log entry."""
-    day = day or snapshot_day(read)
+    """Return the acting chair and deputies of *cycle* on *day*, by default on :func:`officers_day`."""
     version = read_judge_version(read)
     registry, frame, before = _read_years(read, cycle)
+    day = day or officers_day(read, frame)
     frame, before = years_as_of(registry, frame, before, day, version)
     return officers_on(registry, frame, before, day, version)
 

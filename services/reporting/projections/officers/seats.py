@@ -6,8 +6,11 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, assert_never
 
 from services.reporting.projections.conference.standing import has_held_year_end
-from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.officers.leadership import read_judge_version, read_seat_facts
+from services.reporting.projections.officers.leadership import (
+    officers_day,
+    read_judge_version,
+    read_seat_facts,
+)
 from services.reporting.projections.officers.officers import (
     OfficerStep,
     list_officer_steps,
@@ -26,9 +29,9 @@ if TYPE_CHECKING:
 
 
 def read_seats(read: ReadSnapshot, cycle: str, day: date | None = None) -> list[Seat]:
-    """Return the standing of a year's seats on *day*, by default that of the last log entry."""
+    """Return the standing of a year's seats on *day*, by default on :func:`officers_day`."""
     registry, frame, before = read_seat_facts(read, cycle)
-    day = day or snapshot_day(read)
+    day = day or officers_day(read, frame)
     version = read_judge_version(read)
     seats = seats_on(registry, frame, before, day, version, has_met=False)
     # Few years have a vacancy, and the others need no query for their conferences.
