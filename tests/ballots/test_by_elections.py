@@ -265,3 +265,14 @@ def test_the_by_election_is_required_and_does_not_suggest_the_unit_that_left():
     assert (offer.data.about, offer.data.for_year) == ("chair", 2020)
     assert "LCH" not in offer.data.nominees
     assert "LCA" in offer.data.nominees
+
+
+@pytest.mark.parametrize(("version", "named"), [(10, ["HGI"]), (11, ["LCA", "HGI"])])
+def test_a_refusal_for_a_missing_role_names_every_deputy(version, named):
+    story = judged_by(with_rulebook(with_two_deputies()), version)
+
+    refusal = story.when(AT, "/units/CBG", opening("chair", "CBG", 2021), CYCLE)
+
+    assert refusal.code == Code.ROLE_REQUIRED
+    deputies = [one for one in refusal.facts["required"] if one.startswith("deputy")]
+    assert deputies == [f"deputy {unit}" for unit in named]

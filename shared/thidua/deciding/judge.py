@@ -13,8 +13,12 @@ from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from thidua._former_attributes import former_attributes
 from thidua.contracts import Event, EventData, Role
-from thidua.deciding._rule_versions import EARLY_DATES_REFUSED_SINCE, REFUSAL_NAMES_OFFICERS_SINCE
-from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputy
+from thidua.deciding._rule_versions import (
+    EARLY_DATES_REFUSED_SINCE,
+    REFUSAL_NAMES_EVERY_DEPUTY_SINCE,
+    REFUSAL_NAMES_OFFICERS_SINCE,
+)
+from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputies, acting_deputy
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -112,7 +116,11 @@ def with_officer_names(
     roles: list[str] = required if isinstance(required, list) else [str(required)]
     has_presiding = Role.PRESIDING in roles and presiding is not None
     chair = acting_chair(registry, frame, before, day, version)
-    deputy = acting_deputy(registry, frame, before, day, version)
+    deputies: tuple[str | None, ...] = (
+        acting_deputies(registry, frame, before, day, version)
+        if version >= REFUSAL_NAMES_EVERY_DEPUTY_SINCE
+        else (acting_deputy(registry, frame, before, day, version),)
+    )
     elected_chairs = {
         officer.unit for officer in (frame.chair, before.chair) if officer is not None
     }
@@ -126,8 +134,10 @@ def with_officer_names(
                 Phrase.OFFICE_OF_UNIT(role, chair) if is_elected else Phrase.ACTING_CHAIR(chair)
             )
             role_labels.append(Phrase.VACANT_CHAIR if chair is None else acting)
-        elif role == Role.DEPUTY and not has_presiding and deputy not in {None, chair}:
-            role_labels.append(Phrase.OFFICE_OF_UNIT(role, deputy))
+        elif role == Role.DEPUTY and not has_presiding:
+            role_labels += [
+                Phrase.OFFICE_OF_UNIT(role, unit) for unit in deputies if unit not in {None, chair}
+            ]
         elif role not in {Role.CHAIR, Role.DEPUTY, Role.SERVICE}:
             role_labels.append(role)
     return Refused(judgement.code, {**judgement.facts, "required": role_labels or roles})

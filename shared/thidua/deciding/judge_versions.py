@@ -572,6 +572,10 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Gia hạn đã hủy không có hiệu lực trở lại khi thời hạn trong quy định được dời sớm hơn.",
             "A cancelled extension stays cancelled when the regulation's deadline moves (extension-cancelled).",
         ),
+        Bilingual(
+            "Khi từ chối vì thiếu vai trò, thông báo nêu tên tất cả Cụm phó.",
+            "A refusal for a missing role names every deputy.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
