@@ -62,10 +62,6 @@ class Officers:
     def is_recognition(step: OfficerStep) -> bool:
         return step.status == STATUS_AFTER[b.OfficerRecognised]
 
-    @staticmethod
-    def is_refusal(step: OfficerStep) -> bool:
-        return step.status == STATUS_AFTER[b.RecognitionRefused]
-
     def latest_step(self, office: str, term: Term) -> OfficerStep:
         """Return the last step of a *term*."""
         by = (term.end or term.recognition or term.naming).by
