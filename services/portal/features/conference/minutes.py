@@ -373,7 +373,15 @@ def _elections_agenda_item(data: DocumentData, ballots: list[Ballot]) -> _Agenda
 
 
 def _pledge_agenda_item(data: DocumentData, conference: Conference) -> _AgendaItem:
-    """Describe the pledge, of this year or the next, that members signed on the days of the conference."""
+    """
+    Describe the pledge, of this year or the next, that members signed on the days of the conference.
+
+    A meeting for a by-election is not held to sign one, so only signatures during the meeting count for it.
+    """
+    positions = {
+        "year-end": range(sys.maxsize),
+        "by-election": _log_positions_during_conference(data),
+    }[read_meeting_kinds(data.read, data.cycle)[conference.conference]]
     is_live = not conference.recorded_afterwards
     last_day = to_day(conference.closed) if is_live and conference.closed else data.document_date
     for offset in (1, 0):
@@ -384,6 +392,7 @@ def _pledge_agenda_item(data: DocumentData, conference: Conference) -> _AgendaIt
             signature.unit
             for signature in agreed.signatures
             if signature.answer == "signed"
+            and (signature.position or 0) in positions
             and signature.rx
             and data.document_date <= to_day(signature.rx) <= last_day
         ]

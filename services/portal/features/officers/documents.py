@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 def recognition_codes(data: DocumentData) -> list[str]:
-    """List the decisions that recognise a year's officers. The latest covers the whole year, and an earlier one has its day."""
+    """List the decisions that recognise a year's officers. One covers the year's latest officers, and any other has its day."""
     return list(_terms_by_decision(data))
 
 
@@ -99,15 +99,30 @@ def _promotion(data: DocumentData, recognised: list[Term]) -> list[Paragraph]:
 
 def _terms_by_decision(data: DocumentData) -> dict[str, list[Term]]:
     latest = _terms_to_recognise(data)
-    earlier: dict[str, list[Term]] = {}
-    for seat in read_seats(data.read, data.cycle):
-        for term in seat.terms:
-            if term.recognition and term not in latest:
-                earlier.setdefault(f"ngay-{term.recognition.day}", []).append(term)
-    decisions = dict(sorted(earlier.items()))
+    decisions: dict[str, list[Term]] = {}
+    for day, of_day in sorted(_recorded_decisions(data).items()):
+        for count, terms in enumerate(of_day.values(), 1):
+            if set(terms) != set(latest):
+                decisions[f"ngay-{day}" if count == 1 else f"ngay-{day}-{count}"] = terms
     if latest:
         decisions[YEAR] = latest
     return decisions
+
+
+def _recorded_decisions(data: DocumentData) -> dict[str, dict[str, list[Term]]]:
+    """Return the recognised terms by the day of their decision, and then by its number in the order of recording."""
+    recognised = {
+        term.recognition.by: term
+        for seat in read_seats(data.read, data.cycle)
+        for term in seat.terms
+        if term.recognition
+    }
+    steps = {step.hash: step for step in list_officer_steps(data.read, data.cycle)}
+    days: dict[str, dict[str, list[Term]]] = {}
+    for step in sorted((steps[by] for by in recognised), key=lambda step: step.position):
+        number = decision_number(step.basis or "")
+        days.setdefault(str(step.on), {}).setdefault(number, []).append(recognised[step.hash])
+    return days
 
 
 def _with_recorded_decision(data: DocumentData, officers: list[OfficerStep]) -> DocumentData:

@@ -17,6 +17,7 @@ from thidua.clock import LOCAL
 from thidua.contracts import SERVICES
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.contracts.pledges import PledgeSigned
 from thidua.contracts.recording import RecordingGranted
 from thidua.log.entry import read_entry
 
@@ -56,20 +57,20 @@ def sit(year, name="hop", by="BB", present=UNITS):
     year.send(b.AttendanceRecorded(conference=name, present=present, absent=absent), by)
 
 
-def vote(year, winner, for_year=LAST_YEAR, conference="hop", voters=UNITS):
+def vote(year, winner, for_year=LAST_YEAR, conference="hop", voters=UNITS, office="chair", by="BB"):
     opened = b.BallotOpened(
-        ballot="bau",
+        ballot=f"bau-{office}",
         conference=conference,
-        about="chair",
+        about=office,
         mode="roll-call",
         nominees=(winner,),
         for_year=for_year,
         closes=real_now().replace(microsecond=0) + timedelta(hours=1),
     )
-    year.send(opened, "BB")
+    year.send(opened, by)
     mails = year.mails()
     for unit in voters:
-        year.send(b.VoteCast(ballot="bau", marks={winner: "yes"}), unit)
+        year.send(b.VoteCast(ballot=opened.ballot, marks={winner: "yes"}), unit)
     year.wait(1)
     return mails
 
@@ -140,6 +141,42 @@ async def test_the_chairs_recognition_ends_its_deputyship_and_outlasts_the_next_
     latest = await year.text(f"{papers}/cong-nhan/ca-nam")
     assert "Cụm phó: Đơn vị CC" in latest
     assert "thôi làm" not in latest
+
+
+async def test_officers_of_one_election_who_are_recognised_separately_have_a_paper_each(year):
+    papers = f"/nam/{CYCLE}/van-ban"
+    year.end_term("chair", "AA")
+    vote(year, "CC", conference=None)
+    year.end_term("deputy", "BB")
+    vote(year, "DD", conference=None, office="deputy", by="CC")
+    assert "(được bầu)" in await year.text(f"/cum/{CYCLE.rpartition('/')[0]}")
+    for office, unit, number in (("chair", "CC", "72/QĐ"), ("deputy", "DD", "73/QĐ")):
+        year.send(
+            b.OfficerRecognised(office=office, unit=unit, decision=number, decided_on=year.today)
+        )
+
+    links = (await year.page(papers)).xpath("//a/@href")
+    first = f"{papers}/cong-nhan/ngay-{year.today}"
+    assert {first, f"{first}-2"} <= set(links)
+    chair, deputy = await year.text(first), await year.text(f"{first}-2")
+    assert re.findall(r"7\d/QĐ|Cụm \w+: Đơn vị \w+", chair.partition("Số:")[2]) == [
+        "72/QĐ",
+        "Cụm trưởng: Đơn vị CC",
+    ]
+    assert "Cụm phó: Đơn vị DD" in deputy
+
+
+async def test_a_by_elections_minutes_tell_only_of_a_pledge_that_was_signed_at_the_meeting(year):
+    minutes = f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/hop"
+    await year.authority.sign({"giao-uoc/noi-dung": "Cùng thi đua.", "giao-uoc/chu-de": "Đoàn kết"})
+    year.send(PledgeSigned(unit="DD", version=1, signer_role="Giám đốc"), "DD")
+    year.end_term("chair", "AA")
+    meet(year)
+    assert "giao ước" not in (await year.text(minutes)).partition("II. Nội dung")[2]
+
+    year.send(PledgeSigned(unit="EE", version=1, signer_role="Giám đốc"), "EE")
+
+    assert "Đại diện 1/7 đơn vị" in await year.text(minutes)
 
 
 async def test_a_closed_by_election_is_corrected_by_its_forms_and_not_in_the_year_end_cells(year):
