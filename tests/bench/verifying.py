@@ -69,7 +69,9 @@ def measure_verify(report, folder, kept, clusters, runs):
         commands[version] = command
         # This run also compiles the source.
         reports[version] = _comparable(subprocess.check_output(command, env=environment))
-    assert reports["now"] == reports[LAST_RELEASE], "the releases' reports differ"
+    # A later release may add fields to the report.
+    for name, value in reports[LAST_RELEASE].items():
+        assert reports["now"][name] == value, f"{name}: {reports['now'][name]} was {value}"
     took = {version: [] for version in versions}
     for run in range(runs):
         for version in reversed(versions) if run % 2 else versions:
