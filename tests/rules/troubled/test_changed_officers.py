@@ -18,7 +18,7 @@ REPORT = "van-ban/bao-cao-tong-ket/ca-nam"
 STATED = (
     ("2025-12-18", f"{YEARS}/2025/{REPORT}", "Có 06 đơn vị đạt tất cả chỉ tiêu đã đến hạn"),
     ("2025-12-18", f"{YEARS}/2025/xep-hang", "tổng hợp lại, với cùng kết quả, ngày 08/12/2025"),
-    ("2025-12-18", f"{YEARS}/2025/don-vi/QUY", "chấp nhận, với 37,0 điểm"),
+    ("2025-12-18", f"{YEARS}/2025/don-vi/QUY", "chấp nhận một phần, với 37,0 điểm"),
     ("2025-12-18", f"/en{YEARS}/2025/bo-phieu", "show of hands"),
     ("2026-02-11", f"{YEARS}/2025", "trước hết cơ quan chủ trì phải mở lại năm"),
     ("2026-08-13", f"{YEARS}/2026/{REPORT}", "Cụm phó điều hành thay Cụm trưởng là Ban Quản lý"),
