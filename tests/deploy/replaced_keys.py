@@ -56,11 +56,11 @@ def _prove(stack: Stack, steps: Steps, name_commit_point: str) -> None:
         require(state["passwords"] == [], state)
         require(_warns_of_newer_key(stack, first), first)
         require(not _warns_of_newer_key(stack, second), second)
-        _wait_for_warning(stack, "not yet: 2 other keys;")
+        _wait_for_warning(stack, "still to be replaced: 2 other keys;")
         notes.append(second)
     with steps.step("the manual: a new key of the door, and a scheduled backup"):
         run_block(stack, "deploy/admin log replace-door-key services/door-2")
-        _wait_for_warning(stack, "not yet: 1 other key;")
+        _wait_for_warning(stack, "still to be replaced: 1 other key;")
         _admin(stack, "backups run")
         stack.operator("backup", "/backups/two")
         register(stack, root, "HGI")

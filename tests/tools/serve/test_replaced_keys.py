@@ -100,7 +100,9 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
         wait_until(lambda: remaining in warnings(served), lambda: warnings(served))
         assert "only one key" in warnings(served)
         succeeded(served.admin("log", "replace-door-key", "services/door-2", "--yes"))
-        wait_until(lambda: "not yet: 1 other key;" in warnings(served), "the door's step")
+        wait_until(
+            lambda: "still to be replaced: 1 other key;" in warnings(served), "the door's step"
+        )
         succeeded(served.admin("backup", tmp_path / "backup-3", "--keys", tmp_path / "keys-3"))
 
     for number in (1, 2):
