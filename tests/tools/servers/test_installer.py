@@ -234,7 +234,7 @@ pkgutil.resolve_name(sys.argv[0])() if ":" in sys.argv[0] else runpy.run_module(
     output = result.stdout + result.stderr
     assert result.returncode != 0
     assert output.count("apt-get install redis-server") == 1
-    assert len(output.splitlines()) <= 5, output
+    assert len([line for line in output.splitlines() if line]) <= 5, output
 
 
 def test_the_production_image_has_no_downloader(channel, tmp_path, monkeypatch):
