@@ -288,7 +288,8 @@ def test_the_manuals_program_publishes_and_reads_back(tmp_path):
         assert f"would-be-{result.partition('(')[0].lower()}" in trial
     assert sent[1].startswith("Recorded(")
     assert "SIGNED_ALREADY" in sent[2]
-    assert sent[4] != tried[4]
+    for read in ("Report(unit='SLA'", "Ballot(ballot='phieu-3'", "Giao ước thi đua năm 2020"):
+        assert read in sent[3]
 
 
 def test_the_demos_output_ends_with_the_address_and_one_command(demo):

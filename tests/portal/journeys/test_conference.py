@@ -56,7 +56,7 @@ def test_a_deputy_named_that_morning_leads_a_conference_that_decides_a_tie(
     with PlayedDesk(tmp_path, by_half(), opening) as desk:
         other, deputy = (Seated(desk, new_page(), code) for code in ("TNN", "LCI"))
         other.sit_down()
-        assert "Hiện không có Cụm phó" in other.page.locator("#noi-dung").inner_text()
+        assert "Bầu Cụm phó 2025" in other.page.locator("#noi-dung").inner_text()
 
         desk.decides(DEPUTY, desk.cycle, MORNING)
         deputy.sit_down()
