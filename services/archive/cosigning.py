@@ -27,6 +27,8 @@ log = structlog.get_logger(__name__)
 
 POLL_SECONDS: Final = 10.0
 RESPONSE_TIMEOUT_SECONDS: Final = 10.0
+EXCHANGE_TIMEOUT_SECONDS: Final = 30.0
+"""The limit for a whole exchange, because the other timeout starts again with every byte."""
 MAX_ATTEMPTS: Final = 3
 DAY_SECONDS: Final = 86_400.0
 
@@ -86,14 +88,16 @@ class WitnessPoller:
         files = self.archive.tile_folder(checkpoint.size)
         for _ in range(MAX_ATTEMPTS):
             old = self._seen.get(name, 0)
+            body = await asyncio.to_thread(write_request, files, checkpoint, old)
             try:
-                body = await asyncio.to_thread(write_request, files, checkpoint, old)
-                response = await self._client.post(
-                    f"{url.rstrip('/')}/add-checkpoint",
-                    content=body,
-                    timeout=RESPONSE_TIMEOUT_SECONDS,
-                )
-            except httpx.HTTPError as error:
+                async with asyncio.timeout(EXCHANGE_TIMEOUT_SECONDS):
+                    response = await self._client.post(
+                        f"{url.rstrip('/')}/add-checkpoint",
+                        content=body,
+                        timeout=RESPONSE_TIMEOUT_SECONDS,
+                    )
+            # A mistyped port raises no HTTPError, and must not stop the other witnesses.
+            except (httpx.HTTPError, httpx.InvalidURL, ExceptionGroup, TimeoutError) as error:
                 log.warning("witness_away", witness=name, error=failure_reason(error))
                 return None
             response_text = response.text.strip()

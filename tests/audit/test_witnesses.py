@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import threading
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
@@ -106,6 +107,26 @@ async def test_a_checkpoint_is_final_with_five_of_seven_and_a_missing_witness_jo
         newest = archive.checkpoint()
         assert newest is not None
         assert policy.check(await cosigning.collect(newest)).reached
+
+
+@pytest.mark.parametrize("address", ["http://127.0.0.1:8o80", "http://127.0.0.1:99999", "endless"])
+async def test_a_witness_with_a_mistyped_address_or_an_endless_answer_holds_up_no_other(
+    provinces, tmp_path, monkeypatch, address
+):
+    class Endless(httpx.AsyncBaseTransport):
+        async def handle_async_request(self, request):
+            await asyncio.Event().wait()
+
+    if address == "endless":
+        address = "http://endless.invalid"
+        monkeypatch.setattr("services.archive.cosigning.EXCHANGE_TIMEOUT_SECONDS", 2)
+    archive, policy = archive_in(tmp_path / "log"), policy_of(provinces)
+    policy = replace(policy, urls={**policy.urls, "LCA": address})
+    archive.seal(YEAR[:5])
+    async with httpx.AsyncClient(mounts={"http://endless.invalid": Endless()}) as client:
+        cosigned = await CosignatureCollector(archive, policy, client).collect(archive.checkpoint())
+
+    assert len(policy.check(cosigned).cosigned) == 6
 
 
 async def test_a_fork_made_with_the_logs_own_key_gets_no_quorum(
