@@ -6,6 +6,8 @@ from collections import defaultdict
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Final, Literal
 
+from sqlalchemy.exc import SQLAlchemyError
+
 from services.notifications.address_book import find_addresses
 from services.notifications.cluster_roles import (
     opening_day,
@@ -24,7 +26,7 @@ from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.score_queries import list_cross_check_teams
 from services.reporting.projections.year.audiences import list_active_members
-from services.reporting.projections.year.board import read_progress_board, read_progress_boards
+from services.reporting.projections.year.board import read_progress_board
 from thidua.clock import LOCAL, local_day
 from thidua.deciding.registry import Frame, heirs, members_since
 from thidua.words.codes import WORDS
@@ -63,18 +65,28 @@ def belongs_in_digest(step: PendingStep, today: date, opened: date) -> bool:
     return earliest <= date.fromisoformat(step.until) <= today + REMINDER_PERIOD
 
 
-def write_digests(store: Store, read: ReadSnapshot, log_time: datetime, now: datetime) -> None:
-    """Queue one mail for each unit with a deadline to be reminded of, covering all of its clusters and years."""
-    today, cycles = local_day(log_time), running_cycles(read)
+def write_digests(
+    store: Store, read: ReadSnapshot, log_time: datetime, now: datetime
+) -> dict[str, Exception]:
+    """
+    Queue one mail for each unit with a deadline to be reminded of, covering all of its clusters and years.
+
+    Return the error of each cycle that had to be left out. The day's mails then stay due, and a later run
+    writes those of the units that have none yet.
+    """
+    today = local_day(log_time)
     due: dict[str, list[tuple[Item, bool]]] = defaultdict(list)
-    progress = read_progress_boards(read, [cycle.cycle for cycle in cycles], log_time)
-    for cycle, cycle_board in zip(cycles, progress, strict=True):
-        opened = opening_day(read, cycle.cycle) or today
-        for step in cycle_board.next:
-            if belongs_in_digest(step, today, opened):
-                item = _deadline_mail_line(read, cycle.cycle, step, today)
-                for unit in set(_responsible_units(read, cycle.cycle, step, log_time)):
-                    due[unit].append((item, step.overdue))
+    errors: dict[str, Exception] = {}
+    for cycle in running_cycles(read):
+        try:
+            lines = list(_digest_lines(read, cycle.cycle, log_time))
+        except SQLAlchemyError:
+            raise
+        except Exception as error:  # noqa: BLE001 - returned once the other cycles have had their turn
+            errors[cycle.cycle] = error
+            continue
+        for unit, item, is_overdue in lines:
+            due[unit].append((item, is_overdue))
     with store.writing() as connection:
         for unit, steps in due.items():
             items, overdue = [item for item, _ in steps], sum(is_late for _, is_late in steps)
@@ -82,7 +94,22 @@ def write_digests(store: Store, read: ReadSnapshot, log_time: datetime, now: dat
                 unit, get_name_lookup(read).full_name(unit), today, items, overdue
             )
             enqueue(connection, "digest", today.isoformat(), letter, now)
-        set_variable(connection, _DIGEST_DAY, today.isoformat())
+        if not errors:
+            set_variable(connection, _DIGEST_DAY, today.isoformat())
+    return errors
+
+
+def _digest_lines(
+    read: ReadSnapshot, cycle: str, log_time: datetime
+) -> Iterator[tuple[str, Item, bool]]:
+    """Yield each unit that a cycle's deadline concerns, with the mail's line and whether the step is overdue."""
+    today = local_day(log_time)
+    opened = opening_day(read, cycle) or today
+    for step in read_progress_board(read, cycle, log_time).next:
+        if belongs_in_digest(step, today, opened):
+            item = _deadline_mail_line(read, cycle, step, today)
+            for unit in set(_responsible_units(read, cycle, step, log_time)):
+                yield unit, item, step.overdue
 
 
 def write_reminder(

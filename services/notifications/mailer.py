@@ -85,9 +85,21 @@ class Mailer:
                 if is_daily_run or any(_may_vacate_seat(one, cycle) for one in subjects)
             ]
             if is_daily_run:
-                write_digests(self.store, read, log_time, now)
+                errors += self._try_digests(read, log_time, now)
         if first := next(filter(None, errors), None):
             raise first
+
+    def _try_digests(
+        self, read: ReadSnapshot, log_time: datetime, now: datetime
+    ) -> list[Exception]:
+        """Write today's deadline mails, and return the errors of the cycles that were left out."""
+        errors = write_digests(self.store, read, log_time, now)
+        for cycle, error in errors.items():
+            if self._failing.move_back(
+                f"digest {local_day(log_time)} {cycle}", type(error).__name__
+            ):
+                log.error("digest_not_written", subject=cycle, error=type(error).__name__)
+        return list(errors.values())
 
     def _try_news(
         self, read: ReadSnapshot, subject: str, now: datetime, today: date | None

@@ -2,6 +2,9 @@
 
 from datetime import date
 
+import pytest
+from sqlalchemy import inspect
+
 from tests.notifications.service import SITE
 from tests.reporting.entries import CYCLE, MINISTRY, unit
 from tests.reporting.year import CHAIR, UNITS
@@ -78,3 +81,28 @@ def test_no_digest_is_written_from_read_models_that_are_behind_or_about_a_closed
     assert service.digests_on("2020-10-30 08:00") == {}
     log.project()
     assert service.digests_on("2020-10-30 09:00") == {}
+
+
+def test_a_year_that_cannot_be_read_holds_up_no_other_years_digest(log, service):
+    basis = {"valid_from": date(2008, 4, 1), "basis": "QĐ 2"}
+    log.add(MINISTRY, u.ClusterFormed(cluster="KHOI", name_vi="Khối thi đua số 2", **basis))
+    log.add(MINISTRY, u.MembershipStarted(cluster="KHOI", unit="HGI", **basis))
+    log.add(MINISTRY, u.CycleOpened(), "BVHTTDL/KHOI/2020", at="2020-04-01 08:00")
+    service.mails()
+    [timeline] = [
+        name for name in inspect(log.engine).get_table_names() if name.endswith("timeline")
+    ]
+
+    def set_arrivals(value):
+        with log.engine.begin() as connection:
+            connection.exec_driver_sql(
+                f"UPDATE {timeline} SET rx = {value} WHERE subject = ?", (CYCLE,)
+            )
+
+    set_arrivals("'?' || rx")
+    with pytest.raises(ValueError, match="an instant"):
+        service.digests_on("2020-10-30 08:00")
+    assert [mail.to for mail in service.deliver()] == ["hgi@example.vn"]
+
+    set_arrivals("substr(rx, 2)")
+    assert service.digests_on("2020-10-30 09:00").keys() == set(UNITS) - {"HGI"}

@@ -68,7 +68,8 @@ def queue_mails_for_logged_events(source: EventSource, folder: Path) -> None:
             if mornings := list(_daily_digest_times_between(now, arrival)):
                 with mailer.reading() as read:
                     for morning in mornings:
-                        write_digests(store, read, morning, morning)
+                        if errors := write_digests(store, read, morning, morning):
+                            raise next(iter(errors.values()))
             now, last = arrival, batch[-1].position
             projector.apply(list(source.archive.tile_folder().entries(projected, last)))
             projected = last
