@@ -181,7 +181,10 @@ def check(
             Path(receipt), both("không có biên nhận nào", "it contains no receipt")
         )
     for log_name, jws in signed:
-        jws.verify(key)
+        try:
+            jws.verify(key)
+        except SignatureError as error:
+            raise _DoorSignatureError(error, jws.kid) from None
         if expected_origin not in (None, log_name):
             raise SignatureError(
                 given=Shape.RECEIPT_OF(log_name), expected=Shape.ONE_OF(expected_origin)
@@ -249,6 +252,22 @@ def countersign_receipt(
     rx = min(times)
     note(concat(both("Xác nhận sự kiện đến lúc", "confirming that the event arrived at"), f" {rx}"))
     echo(countersign(publisher.origin, event_hash, rx, publisher.key, publisher.kid))
+
+
+class _DoorSignatureError(SignatureError):
+    """A receipt does not match the given key. Its holder cannot sign it again, and the door may have had several keys."""
+
+    def __init__(self, error: SignatureError, kid: str) -> None:
+        super().__init__(error.given, error.expected)
+        self._kid = kid
+
+    def _advice(self) -> str:
+        return both(
+            f"Biên nhận ghi tên khóa {self._kid}. Nếu cổng tiếp nhận đã thay khóa, hãy dùng đúng khóa này, "
+            "hoặc dùng --archive và --policy. Nếu đã dùng đúng khóa thì biên nhận bị sửa hoặc giả mạo.",
+            f"The receipt names the key {self._kid}. If the door's key has been replaced, give the named key, "
+            "or use --archive and --policy. If you gave that key, the receipt is altered or forged.",
+        )
 
 
 def _load_door_key(spki: str) -> VerifyingKey:

@@ -417,6 +417,17 @@ def test_a_receipt_is_checked_with_a_door_key_of_another_kind(desk: Desk, alg: A
     assert desk.run(*check).code == 0
 
 
+def test_a_receipt_of_another_door_key_names_the_key_that_it_needs(desk):
+    event_hash, _ = signed_receipt(desk)
+    other = SigningKey.generate(Algorithm.EDDSA).verifying_key.spki
+
+    told = desk.run("receipt", "check", event_hash, "--door-key", other)
+
+    assert told.code == 4
+    assert "names the key services/door" in told.err
+    assert "sign it again" not in told.err
+
+
 def test_a_receipt_that_does_not_hold_or_cannot_be_checked_is_never_exit_0(desk: Desk) -> None:
     event_hash, spki = signed_receipt(desk)
     path = desk.folder / "receipt.jws"
