@@ -16,6 +16,7 @@ from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.conference.conferences import conferences, list_conferences
+from services.reporting.projections.conference.standing import read_meeting_kinds
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.log.timeline import (
     TimelineEntry,
@@ -476,7 +477,18 @@ def task_title(task: Task, names: DisplayNames) -> str:
     if isinstance(data, CycleOpened):
         # Name the year being opened, because the page belongs to a different year.
         details = names._formatter.year_span(task.offer.subject)
+    if isinstance(data, b.MinutesIssued | b.ConferenceClosed):
+        details = _by_election_meeting(task.offer.subject, data.conference, names)
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
+
+
+def _by_election_meeting(cycle: str, name: str, names: DisplayNames) -> str:
+    """Return the words that tell a by-election's meeting from the year-end conference, which needs none."""
+    if read_meeting_kinds(names._read, cycle).get(name) != "by-election":
+        return ""
+    meeting = next(one for one in list_conferences(names._read, cycle) if one.conference == name)
+    day = names._formatter.format_date(meeting.sitting_starts)
+    return names._formatter.t(f"bầu bổ sung ngày {day}", f"the by-election of {day}")
 
 
 def _action_on_vacated_seat(task: Task, names: DisplayNames) -> Bilingual | None:

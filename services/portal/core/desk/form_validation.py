@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pydantic import TypeAdapter, ValidationError
@@ -21,6 +21,7 @@ from services.portal.core.forms.record_source import (
 from services.portal.core.ledger.dry_run import DryRunResult, try_event
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
+from thidua.contracts.ballots import BallotOpened
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.units import ProtestResolvedV2, ReportSubmittedV3, UnitRegisteredV2
 from thidua.refusals import Code
@@ -124,6 +125,11 @@ def input_field_specs(task: Task) -> tuple[FieldSpec, ...]:
     """Return the specifications of the fields that the user must fill in for a task."""
     asked = task.offer.asked
     shapes = tuple(shape for shape in field_specs(type(task.offer.data)) if shape.name in asked)
+    data = task.offer.data
+    if isinstance(data, BallotOpened) and data.mode == "roll-call" and task.original is None:
+        # A paper ballot needs a meeting, and a secret one is opened from its own draft.
+        modes = ("paper", "roll-call") if data.conference else ("roll-call",)
+        shapes = tuple(replace(one, options=modes) if one.name == "mode" else one for one in shapes)
     shapes = (*SOURCE_FIELDS, *shapes) if task.represented else shapes
     return (*shapes, CORRECTION) if task.is_correction else shapes
 

@@ -214,6 +214,28 @@ async def test_nobody_is_asked_to_hold_a_by_election_that_is_under_way(year):
         assert "đang tổ chức bầu bổ sung" in await year.text(path)
 
 
+async def test_a_ballots_form_offers_only_the_modes_that_can_be_opened(year):
+    async def modes():
+        form = await year.page(address)
+        return form.xpath("//*[@name='mode']/@value | //select[@name='mode']/option/@value")
+
+    year.end_term("chair", "AA")
+    address = await year.task("BB", "ballot-opened")
+    assert await modes() == ["roll-call"]
+    meet(year)
+    links = (await year.page("/ban-lam-viec/BB")).xpath("//a/@href")
+    address = next(link for link in links if "ballot-opened" in link)
+    assert await modes() == ["paper", "roll-call"]
+
+
+async def test_the_task_for_a_by_elections_minutes_names_its_meeting(year):
+    year.end_term("chair", "AA")
+    meet(year)
+    vote(year, "CC")
+
+    assert f"biên bản: bầu bổ sung ngày {day('10/06')}" in await year.text("/ban-lam-viec/BB")
+
+
 async def test_a_by_election_neither_ends_nor_replaces_the_year_end_conference(year):
     year.end_term("chair", "AA")
     meet(year)
