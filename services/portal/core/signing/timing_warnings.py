@@ -6,7 +6,10 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.desk.elections import election_warnings
 from services.portal.core.desk.task_seasons import CONFERENCE_OPENINGS, early_conference_notice
+from services.portal.core.signing.revived_extensions import revived_extension_warnings
+from thidua.contracts import wire_names
 from thidua.contracts.ballots import OfficerTermEnded
+from thidua.contracts.units import RegulationIssuedV4
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -15,15 +18,21 @@ if TYPE_CHECKING:
     from services.portal.core.desk.task_seasons import EarlyNotice
     from services.portal.core.ledger.ledger import Ledger
 
+_REGULATION_TYPES: Final = frozenset(wire_names(RegulationIssuedV4))
 _OPENING_TYPES: Final = frozenset(kind.TYPE for kind in CONFERENCE_OPENINGS)
 
 
 def timing_warnings(
     request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
 ) -> list[str]:
-    """Warn if *envelopes*, which lead to the state *after*, forestall an election, begin a closing conference early or leave a former officer its grant."""
+    """Warn if *envelopes*, which lead to the state *after*, forestall an election, begin a closing conference early, revive an extension or leave a former officer its grant."""
     new = [one for one in envelopes if not one.get("correction")]
     warnings = list(election_warnings(request, after, new))
+    for one in envelopes:
+        if one["type"] in _REGULATION_TYPES:
+            warnings += revived_extension_warnings(
+                request, after, one["subject"], one["data"]["year"]
+            )
     for one in new:
         if one["type"] == OfficerTermEnded.TYPE:
             warnings += _grant_warning(request, after, one["subject"], one["data"]["unit"])

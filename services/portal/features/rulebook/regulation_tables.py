@@ -28,7 +28,6 @@ from services.portal.features.rulebook.title_cells import TitleCells
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import DeadlineName, TitleV2
-from thidua.deciding.registry import Frame, regulation_in_force
 from thidua.law import in_force as law
 
 if TYPE_CHECKING:
@@ -160,7 +159,7 @@ def regulation_parts(year: YearEditor, basis: Basis, template: str | None) -> It
         "regulation",
         cells.facts,
         lambda: _tables(year, cells),
-        lambda: (*_early_deadlines(year, cells), *_revived_extensions(year, cells)),
+        lambda: _early_deadlines(year, cells),
     )
     yield Part("quotas and extensions", cells.facts_of_this_cluster)
 
@@ -181,26 +180,6 @@ def _early_deadlines(year: YearEditor, cells: _RegulationCells) -> Iterator[str]
             f"Năm thi đua bắt đầu ngày {begins}, nhưng các hạn sau lại trước ngày đó: {early}. Hãy kiểm tra bảng Thời hạn ở thẻ Quy chế.",
             f"The year begins on {begins}, but these deadlines are earlier: {early}. Check the deadlines on the Rules tab.",
         )
-
-
-def _revived_extensions(year: YearEditor, cells: _RegulationCells) -> Iterator[str]:
-    """Warn of the clusters in which an earlier deadline brings a cancelled or overtaken extension back into force."""
-    before, ledger = year.request.ledger, year.ledger
-    moved = [name for name, due in cells.deadlines.items() if due.is_changed]
-    authority, number = year.frame.authority, year.frame.year
-    for cluster, cluster_name in year.registry.clusters.items() if moved else ():
-        subject = f"{authority}/{cluster}/{number}"
-        old = regulation_in_force(before.registry(authority), Frame(subject))
-        new = regulation_in_force(year.registry, Frame(subject))
-        for name in moved:
-            last_day = ledger.frame(subject).extensions.get(name)
-            was, now = (rules and getattr(rules.deadlines, name) for rules in (old, new))
-            if last_day and was and now and now.last_day < last_day <= was.last_day:
-                label, day = _deadline_name(year, name), format_value("day", last_day)
-                yield year.t(
-                    f"{cluster_name}: hạn “{label}” vẫn là ngày {day}, theo lần gia hạn trước đây. Để áp dụng hạn mới, hãy xóa ô gia hạn ở thẻ Quy chế tương ứng sau khi ký.",
-                    f"{cluster_name} keeps {day} as its deadline “{label}”, through an earlier extension. To apply the new deadline, empty that extension on its Rules tab after signing.",
-                )
 
 
 def _deadline_name(year: YearEditor, name: str) -> str:

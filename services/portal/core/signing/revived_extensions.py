@@ -1,0 +1,35 @@
+"""The warning that an earlier deadline in a regulation brings a cancelled or overtaken extension back into force."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from thidua.deciding.registry import Frame, regulation_in_force
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+
+
+def revived_extension_warnings(
+    request: DeskRequest, after: Ledger, authority: str, year: int
+) -> Iterator[str]:
+    """Name each cluster that keeps a later day than the regulation gives in the state *after*."""
+    words, registry = request.formatter, after.registry(authority)
+    for cluster, cluster_name in registry.clusters.items():
+        subject = f"{authority}/{cluster}/{year}"
+        old = regulation_in_force(request.ledger.registry(authority), Frame(subject))
+        new = regulation_in_force(registry, Frame(subject))
+        if old is None or new is None or old.deadlines == new.deadlines:
+            continue
+        for name, last_day in after.frame(subject).extensions.items():
+            was, now = getattr(old.deadlines, name), getattr(new.deadlines, name)
+            if was and now and now.last_day < last_day <= was.last_day:
+                label = words.label("deadline", name).capitalize()
+                day = words.format_date(last_day.isoformat())
+                yield words.t(
+                    f"{cluster_name}: hạn “{label}” vẫn là ngày {day}, theo lần gia hạn hoặc hủy gia hạn trước đây. Để áp dụng hạn mới, hãy xóa ô gia hạn ở thẻ Quy chế tương ứng sau khi ký.",
+                    f"{cluster_name} keeps {day} as its deadline “{label}”, through an earlier extension or its cancellation. To apply the new deadline, empty that extension on its Rules tab after signing.",
+                )
