@@ -208,7 +208,7 @@ async def test_a_member_that_is_not_ranked_is_shown_with_the_reason(together, tm
     ranking, *texts = await fetch(together, tmp_path, *paths)
     assert ranking["left_out_reasons"] == {"DDD": "left"}
     for text in texts:
-        assert "DDD (không còn là thành viên trước khi được chấm điểm)" in text
+        assert "DDD (không còn là thành viên trước khi được chấm đủ điểm)" in text
 
 
 def test_an_older_ranking_keeps_the_table_classes_and_reasons_of_its_time(together):

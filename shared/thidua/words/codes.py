@@ -236,7 +236,10 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         ),
     },
     "left out": {
-        "left": ("không còn là thành viên trước khi được chấm điểm", "left before it was scored"),
+        "left": (
+            "không còn là thành viên trước khi được chấm đủ điểm",
+            "left before it was fully scored",
+        ),
         "not-registered": ("không đăng ký thi đua", "did not register"),
         "not-scored": ("chưa được chấm điểm", "was not scored"),
     },

@@ -36,12 +36,14 @@ from services.reporting.projections.scoring.score_queries import (
     list_cross_check_teams,
     list_cross_checked_units,
     list_self_scored_units,
+    read_scoring_version,
     read_unit_scores,
 )
 from services.reporting.projections.scoring.self_scores import read_self_scores
 from services.reporting.projections.scoring.total_parts import parts_beside_reasons
 from thidua.contracts.rulebook import parents
 from thidua.deciding._exemption_text import describe_exemption
+from thidua.deciding._rule_versions import PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -360,10 +362,11 @@ def ranking_notes(data: DocumentData, ranked: Ranking) -> list[Paragraph]:
 
 def left_out_notes(data: DocumentData, ranked: Ranking) -> list[Paragraph]:
     """List the members that are not ranked, each with its reason."""
-    reasons = {
-        unit: f" ({data.formatter.label('left out', reason)})"
-        for unit, reason in ranked.left_out_reasons.items()
-    }
+    words = {one: data.formatter.label("left out", one) for one in ranked.left_out_reasons.values()}
+    if read_scoring_version(data.read, data.cycle) < PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE:
+        # An audit compares the papers that were signed under those versions with this text.
+        words["left"] = "không còn là thành viên trước khi được chấm điểm"
+    reasons = {unit: f" ({words[reason]})" for unit, reason in ranked.left_out_reasons.items()}
     names = join_names(
         data.unit_full_name(unit) + reasons.get(unit, "") for unit in ranked.left_out
     )

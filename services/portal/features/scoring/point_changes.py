@@ -10,7 +10,13 @@ from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 from services.portal.features.scoring.protests import protest_tasks
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import paper_records_at_positions
-from services.reporting.projections.scoring.score_queries import computed_changes, read_unit_scores
+from services.reporting.projections.registry.members import read_leaving_days
+from services.reporting.projections.scoring.score_queries import (
+    computed_changes,
+    read_reporting,
+    read_unit_scores,
+)
+from thidua.deciding._points import deadline_of_report
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -102,7 +108,7 @@ class PointChanges:
             first = findings.get(code, score)
             finding = None
             if row := computed.get(code):
-                finding = Finding("computed", row["points"], row["reason"], None)
+                finding = Finding("computed", row["points"], self._computed_reason(row), None)
             elif first.position is not None:
                 by = self._author(first.position)
                 finding = Finding(
@@ -117,6 +123,16 @@ class PointChanges:
                 protests=protests,
                 task=self._tasks.criteria.get(code),
             )
+
+    def _computed_reason(self, row: Row) -> str:
+        """Return the reason for computed points, without blaming a former member for a report that it never owed."""
+        unit, ladder = self._scores.unit, self._table.lines[row["criterion"]].ladder
+        if ladder is not None and row["position"] is None:
+            deadlines = read_reporting(self._read, self._cycle, unit).deadlines
+            due = deadline_of_report(deadlines, ladder.report)
+            if due and read_leaving_days(self._read, self._cycle, due.last_day, {unit}):
+                return "Không có báo cáo, vì đơn vị không còn là thành viên khi đến hạn nộp"
+        return str(row["reason"])
 
     def _adjustments(self) -> Iterator[PointChange]:
         claims = {row["adjustment"]: row for row in self._scores.claims}

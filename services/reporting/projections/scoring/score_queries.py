@@ -238,7 +238,7 @@ def _scored_criteria(
     read: ReadSnapshot, cycle: str, unit: str, table: ScoringTableV4, grounds: Container[str] | None
 ) -> list[ScoredCriterion]:
     """Return the points that count for each criterion. Until the cluster has scored the unit, they are its own."""
-    sheet, version = read.first(sheets, cycle=cycle, unit=unit), _scoring_version(read, cycle)
+    sheet, version = read.first(sheets, cycle=cycle, unit=unit), read_scoring_version(read, cycle)
     marks: dict[str, Any] = sheet["marks"] if sheet else {}
     assessed, changed = (
         [
@@ -285,7 +285,7 @@ def _scored_criteria(
     return lines
 
 
-def _scoring_version(read: ReadSnapshot, cycle: str) -> int:
+def read_scoring_version(read: ReadSnapshot, cycle: str) -> int:
     """Return the judge version that made the ranking in force, or that would make the next one."""
     row = read.first(closings, cycle=cycle) or read.first(judge_versions, service="units")
     return int(row["version"]) if row else 1
@@ -296,7 +296,7 @@ def read_reporting(read: ReadSnapshot, cycle: str, unit: str) -> Reporting:
     sent = submitted_reports(read, cycle, unit)
     days = {row["kind"]: local_day(parse_instant(row["rx"])) for row in sent}
     joined = None
-    if _scoring_version(read, cycle) >= DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE:
+    if read_scoring_version(read, cycle) >= DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE:
         joined = read_joining_days(read, cycle).get(unit)
     return Reporting(regulation.deadlines if regulation else Deadlines(), days, joined)
 
