@@ -92,6 +92,8 @@ def unit_rows(registry: Registry, units: Iterable[Unit], day: date) -> list[Unit
     for membership in _unended_memberships(registry, day):
         if membership.unit in rows:
             rows[membership.unit].clusters.append(membership.cluster)
+    for row in rows.values():
+        row.clusters.sort(key=lambda cluster: name_key(registry.clusters.get(cluster, cluster)))
     by_source = {f"/units/{code}": row for code, row in rows.items()}
     for key in registry.keys.values():
         if key.owner in by_source and key.status == "active":
