@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from typing import TYPE_CHECKING, Final, Generic, NamedTuple, TypeVar
 
 if TYPE_CHECKING:
@@ -27,22 +28,29 @@ class FailingItems(Generic[ItemT]):
         self._key = key
         self._failures: dict[Hashable, _Failure] = {}
         self._turn = 0
+        self._lock = threading.Lock()
+
+    def __contains__(self, item: ItemT) -> bool:
+        return self._key(item) in self._failures
 
     @property
     def reasons(self) -> Collection[str]:
         """The reason for which each of the items failed."""
-        return [failure.reason for failure in self._failures.values()]
+        with self._lock:
+            return [failure.reason for failure in self._failures.values()]
 
     def in_turn(self, queue: Iterable[ItemT], now_ms: int = 0) -> list[ItemT]:
         """Return the items of the whole *queue* that may be tried now, with the latest failure last."""
         items = {self._key(item): item for item in queue}
-        self._failures = {key: one for key, one in self._failures.items() if key in items}
+        with self._lock:
+            failures = {key: one for key, one in self._failures.items() if key in items}
+            self._failures = failures.copy()
         again = [
             key
-            for key, failure in sorted(self._failures.items(), key=lambda pair: pair[1].turn)
+            for key, failure in sorted(failures.items(), key=lambda pair: pair[1].turn)
             if not failure.at_ms <= now_ms < failure.until_ms
         ]
-        untried = [key for key in items if key not in self._failures]
+        untried = [key for key in items if key not in failures]
         return [items[key] for key in (*untried, *again)]
 
     def move_back(self, item: ItemT, reason: str, pause_from_ms: int | None = None) -> bool:
@@ -57,12 +65,13 @@ class FailingItems(Generic[ItemT]):
         pause = 0
         if pause_from_ms is not None and earlier:
             pause = min(1000 << min(attempts - 2, 20), LONGEST_PAUSE_MS)
-        self._turn += 1
-        self._failures[self._key(item)] = _Failure(
-            attempts, self._turn, start, start + pause, reason
-        )
+        with self._lock:
+            self._turn += 1
+            failure = _Failure(attempts, self._turn, start, start + pause, reason)
+            self._failures[self._key(item)] = failure
         return earlier is None or earlier.reason != reason
 
     def forget(self, item: ItemT) -> None:
         """Note that an attempt has succeeded."""
-        self._failures.pop(self._key(item), None)
+        with self._lock:
+            self._failures.pop(self._key(item), None)

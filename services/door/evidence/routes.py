@@ -46,6 +46,7 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 TICK_SECONDS: Final = 0.5
+OVERTAKING_SECONDS: Final = 2.0
 UPLOADS: Final = "/v1/evidence/uploads"
 PROBLEM: Final = "application/problem+json"
 
@@ -118,6 +119,9 @@ def _background_tasks(
     async def store_completed_uploads() -> None:
         await asyncio.to_thread(worker.process_uploads, clock.now_ms())
 
+    async def store_waiting_uploads() -> None:
+        await asyncio.to_thread(worker.overtake_slow_round, clock.now_ms())
+
     async def publish_stored_file_events() -> None:
         try:
             await announcer.read_new_entries()
@@ -134,6 +138,7 @@ def _background_tasks(
 
     return (
         BackgroundTask("evidence-storage", store_completed_uploads, TICK_SECONDS),
+        BackgroundTask("evidence-overtaking", store_waiting_uploads, OVERTAKING_SECONDS),
         BackgroundTask("evidence-events", publish_stored_file_events, TICK_SECONDS),
     )
 

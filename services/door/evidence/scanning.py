@@ -102,9 +102,7 @@ def _scan_with_command(command: list[str], path: Path) -> bool:
     if not _run_command(command, path):
         return False
     if "clam" in Path(command[0]).name:
-        with _build_antivirus_test_archive(path) as test:
-            if _run_command(command, test):
-                raise TooLargeToScanError(path)
+        _require_inspection(path, lambda test: not _run_command(command, test))
     return True
 
 
@@ -135,10 +133,20 @@ def _scan_with_clamd(host: str, port: int, path: Path) -> bool:
         return False
     if not reply.endswith(b": OK"):
         raise NoScanResultError(ascii(reply[:80]))
-    with _build_antivirus_test_archive(path) as test:
-        if not _send_to_clamd(host, port, test).endswith(b" FOUND"):
-            raise TooLargeToScanError(path)
+    _require_inspection(path, lambda test: _send_to_clamd(host, port, test).endswith(b" FOUND"))
     return True
+
+
+def _require_inspection(path: Path, finds_virus: Callable[[Path], bool]) -> None:
+    """Raise an error unless the scanner finds the test virus in an archive of the size of the file at *path*."""
+    with _build_antivirus_test_archive(path, path.stat().st_size) as test:
+        if finds_virus(test):
+            return
+    with _build_antivirus_test_archive(path, 0) as test:
+        if finds_virus(test):
+            raise TooLargeToScanError(path)
+    # The file is not at fault, so it waits instead of being refused.
+    raise ScannerUnavailableError("it does not find the EICAR test virus; update its signatures")
 
 
 def _send_to_clamd(host: str, port: int, path: Path) -> bytes:
@@ -164,14 +172,13 @@ def _send_to_clamd(host: str, port: int, path: Path) -> bytes:
 
 
 @contextmanager
-def _build_antivirus_test_archive(path: Path) -> Iterator[Path]:
+def _build_antivirus_test_archive(path: Path, size: int) -> Iterator[Path]:
     """
-    Yield a temporary archive that contains the EICAR test virus and is as large as the file at *path*.
+    Yield a temporary archive that contains the EICAR test virus and *size* further bytes.
 
     ClamAV reports a file that exceeds its size limits as clean without scanning it. Scanning this archive
     reveals that case: if ClamAV misses the test virus, it is skipping files of this size.
     """
-    size = path.stat().st_size
     # Beside the upload, because the temporary folder may be far smaller than the largest upload.
     test = path.with_suffix(".test")
     try:

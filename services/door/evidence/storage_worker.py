@@ -46,6 +46,8 @@ REJECTION_RETENTION_MS: Final = 7 * 86_400_000
 """The time in milliseconds for which the reason for a rejected upload is kept."""
 MOVES_PER_ROUND: Final = 10
 """The number of local files that are moved to the bucket before new uploads get their turn."""
+SLOW_ROUND_MS: Final = 10_000
+"""The time in milliseconds after which new uploads no longer wait for the end of a round."""
 _BLOCKING_REASONS: Final[dict[type[Exception], str]] = {
     ScannerUnavailableError: "scanner",
     StoreFullError: "room",
@@ -77,6 +79,7 @@ class StorageWorker:
         self.fault: str | None = None
         self._by_file: dict[str, list[FileUsageRecord]] = {}
         self._reloaded_ms = 0
+        self._round_began_ms: int | None = None
         self._cache_lock = threading.Lock()
         local = store.local.usage_records() if isinstance(store, MigratingStore) else []
         self._unmoved = {use.id: use for use in local}
@@ -118,6 +121,7 @@ class StorageWorker:
 
     def process_uploads(self, now_ms: int) -> None:
         """Verify completed uploads, store the clean ones, delete expired ones, and move some local files."""
+        self._round_began_ms = now_ms
         try:
             if self.fault == "store" or now_ms - self._reloaded_ms >= RELOAD_MS:
                 self.reload()
@@ -135,6 +139,22 @@ class StorageWorker:
         else:
             reasons = (*self._failing_uploads.reasons, *self._failing_moves.reasons)
             self.fault = next(filter(None, reasons), None)
+        finally:
+            self._round_began_ms = None
+
+    def overtake_slow_round(self, now_ms: int) -> None:
+        """Store new uploads while :meth:`process_uploads` is held up in another thread, as by a scan that hangs."""
+        began = self._round_began_ms
+        if began is None or now_ms - began < SLOW_ROUND_MS or self.fault == "store":
+            return
+        try:
+            for upload in self.spool.list_uploads():
+                is_complete = self.spool.bytes_received(upload) == upload.size
+                if is_complete and upload not in self._failing_uploads:
+                    with _attempt(self._failing_uploads, upload, now_ms):
+                        self._process_upload(upload, now_ms)
+        except (ScannerUnavailableError, StoreFullError, StoreUnavailableError) as error:
+            self.note_fault(error)
 
     def note_fault(self, error: Exception) -> None:
         """Set ``fault`` until a round of :meth:`process_uploads` succeeds, and log it if it is new."""
@@ -184,7 +204,8 @@ class StorageWorker:
             # One damaged file must not prevent the others from being stored.
             log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
         except NotAdmittedError as error:
-            log.info("upload_refused", upload=upload.id, code=str(error.code))
+            if error.code != Code.UPLOAD_BUSY:
+                log.info("upload_refused", upload=upload.id, code=str(error.code))
 
     def _store(self, upload: Upload, now_ms: int) -> None:
         path = self.spool.completed_file_path(upload)
@@ -241,7 +262,8 @@ def _attempt(failing: FailingItems[_FileT], file: _FileT, now_ms: int) -> Iterat
     except tuple(_FILE_REASONS) as error:
         reason = next(name for kind, name in _FILE_REASONS.items() if isinstance(error, kind))
         if failing.move_back(file, reason, pause_from_ms=now_ms):
-            log.warning("evidence_file_waits", upload=file.id, reason=reason, error=str(error))
+            facts = {"upload": file.id, "unit": file.unit, "bytes": file.size}
+            log.warning("evidence_file_waits", **facts, reason=reason, error=str(error))
     except Exception:
         # This file may be what brings the scanner or the bucket down. The caller reports the error.
         failing.move_back(file, "")

@@ -133,11 +133,11 @@ def test_a_clamscan_that_does_not_look_is_never_believed(tmp_path: Path, clean: 
     stub.chmod(0o700)
     scan = create_scanner(str(stub))
     assert scan is not None
-    with pytest.raises(TooLargeToScanError):
+    with pytest.raises(ScannerUnavailableError, match="EICAR"):
         scan(clean)
 
 
-@pytest.mark.parametrize("answer", [b"", b"stream: Can't allocate memory ERROR\0"])
+@pytest.mark.parametrize("answer", [b"", b"stream: Can't allocate memory ERROR\0", b"stream: OK\0"])
 def test_a_clamd_without_a_verdict_makes_the_file_wait(
     clamd: Callable[[bytes | None], str], clean: Path, answer: bytes
 ) -> None:

@@ -15,7 +15,7 @@ from services.door.evidence.scanning import (
     TooLargeToScanError,
 )
 from services.door.evidence.spool import Upload, UploadSpool
-from services.door.evidence.storage_worker import RELOAD_MS, StorageWorker
+from services.door.evidence.storage_worker import RELOAD_MS, SLOW_ROUND_MS, StorageWorker
 from services.door.evidence.store import FolderStore, StoreFullError, StoreUnavailableError
 from tests.door.evidence.files import pdf
 from thidua.client.evidence import UploadStatement
@@ -185,6 +185,27 @@ def test_a_file_that_always_fails_goes_behind_the_others(spool, store, error, fa
 
     assert {use.key for use in store.usage_records()} == {one.key for one in others}
     assert (keeping.fault, spool.list_uploads()) == (fault, [first])
+
+
+def test_new_files_overtake_a_scan_that_hangs_at_each_of_its_attempts(spool, store):
+    large, stored = begun(spool, pdf(9000, "large")), []
+
+    def scan(path):
+        if path.stem != large.id:
+            return True
+        # These calls stand for the other thread's, while this scan hangs.
+        begun(spool, pdf(5000, f"small {len(stored)}"))
+        for waited in (SLOW_ROUND_MS - 1, SLOW_ROUND_MS):
+            keeping.overtake_slow_round(NOW + waited)
+            stored.append(len(store.usage_records()))
+        raise NoScanResultError("TimeoutExpired")
+
+    keeping = StorageWorker(spool, store, scan)
+    for _ in range(2):
+        keeping.process_uploads(NOW)
+
+    assert stored == [0, 1, 1, 2]
+    assert (keeping.fault, spool.list_uploads()) == ("scanner", [large])
 
 
 def test_a_file_without_a_verdict_is_tried_ever_less_often_and_stays_reported(spool, store):
