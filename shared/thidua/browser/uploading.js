@@ -23,6 +23,15 @@ const UPLOAD_STALLED = {
   detail_en: "What was sent is kept.",
   fix_en: "Choose this file again when the connection returns; the upload will resume.",
 };
+const UPLOAD_WAITS = {
+  code: UPLOAD_STALLED.code,
+  title_vi: "Máy chủ đã nhận đủ tệp nhưng chưa quét vi-rút hoặc chưa lưu xong",
+  detail_vi: "Tệp được giữ lại, và máy chủ tiếp tục thử.",
+  fix_vi: "Ít phút sau, hãy chọn lại tệp này. Nếu vẫn vậy, hãy chia nhỏ tệp hoặc báo người vận hành.",
+  title_en: "The server has the whole file, but has not yet scanned or stored it",
+  detail_en: "The file is kept, and the server goes on trying.",
+  fix_en: "Choose this file again in a few minutes. If that does not help, split the file or tell the operator.",
+};
 const NOT_FETCHED = {
   code: "FILE_NOT_FETCHED",
   title_vi: "Chưa tải được tệp: đường mạng bị ngắt",
@@ -74,7 +83,7 @@ export async function storeFile({ door, origin, unit, subject }, file, signer, p
     const told = await (await ask("GET", place)).json().catch(() => ({}));
     if (told.state === "refused") throw new Refused(told.problem);
     if (FINAL_STATES.includes(told.state)) return { sha256: hash, bytes: size, name: file.name.normalize("NFC") };
-    if (Date.now() > until) throw new Unanswered(UPLOAD_STALLED);
+    if (Date.now() > until) throw new Unanswered(told.state ? UPLOAD_WAITS : UPLOAD_STALLED);
     await pause(300);
   }
 }

@@ -153,6 +153,23 @@ def stores(desks: Desks, page: Page, size: int) -> None:
         page.evaluate(f"window.{name} = {value!r}; 0")
 
 
+def test_a_file_that_waits_for_the_scanner_is_not_blamed_on_the_connection(desks, page):
+    stores(desks, page, 1000)
+    script = """(() => {
+      const [realFetch, realNow] = [window.fetch, Date.now];
+      window.fetch = (url, options) => {
+        if (options?.method !== "GET" || !`${url}`.includes("/uploads/")) return realFetch(url, options);
+        Date.now = () => realNow() + 600_000;
+        return Promise.resolve(Response.json({ state: "scanning", waits: "scanner" }));
+      };
+    })()"""
+    page.evaluate(script)
+
+    problem = page.evaluate(f"{STORED}.catch((error) => error.problem)")
+
+    assert "has not yet scanned" in problem["title_en"]
+
+
 @pytest.mark.usefixtures("allow_errors")
 def test_a_file_reaches_the_store_over_a_line_that_is_cut_and_its_name_stays_here(
     desks: Desks, page: Page
