@@ -56,7 +56,9 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
     refused = store.rows(select(addresses.c.owner).where(addresses.c.error.is_not(None)))
     has_failed = (mails.c.state == "pending", mails.c.error.is_not(None))
     delayed = store.rows(select(mails.c.owner).where(*has_failed).distinct())
-    failure = store.variable(SERVER_FAILURE) or _longest_refusal(store)
+    # A mail that gets through resets the server's count, although an address still fails.
+    failures = (store.variable(SERVER_FAILURE) or {}, _longest_refusal(store))
+    failure = max(failures, key=lambda one: one.get("failures", 0))
     with store.reading() as connection:
         removed = removed_with_backlog(connection)
     return DeliveryReport(

@@ -224,6 +224,9 @@ def _translate_errors() -> Iterator[None]:
     except smtplib.SMTPResponseException as error:
         raise SmtpUnavailableError(f"{type(error).__name__} {error.smtp_code}") from None
     except (OSError, UnicodeError) as error:
+        # smtplib reports its own timeout as if the server had disconnected.
+        if isinstance(error.__context__, TimeoutError):
+            raise SmtpUnavailableError(TimeoutError.__name__) from None
         raise SmtpUnavailableError(failure_reason(error)) from None
 
 

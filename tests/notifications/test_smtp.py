@@ -1,6 +1,7 @@
 """Sending mail to a real SMTP server."""
 
 import re
+import socket
 import ssl
 from datetime import timedelta
 from email import message_from_bytes, policy
@@ -141,6 +142,29 @@ def test_an_address_that_ends_the_session_goes_last_and_is_named(log, service, s
     assert [mail["To"] for mail in server.mails] == ["hgi@example.vn"], "no back-off delays it"
     assert (report.delayed, report.refused, report.mails["pending"]) == (["LCA"], [], 3)
     assert report.smtp_error == "interrupted: SMTP 421"
+
+
+def test_an_address_that_keeps_failing_stays_reported_while_other_mail_gets_through(
+    log, service, server
+):
+    sender, counts = sender_for(server.url), []
+    server.replies = {"lca@example.vn": "421 4.3.0 Lookup failed"}
+    log.adjust("Nộp muộn", "LCA")
+    for number in range(4):
+        log.adjust(f"Nộp muộn lần {number}", "HGI")
+        service.write(timedelta(hours=1))
+        service.outbox.deliver(sender.connect, service.now)
+        counts.append(delivery_report(service.store, ()).smtp_failures)
+
+    assert counts == [1, 2, 3, 4]
+
+
+def test_a_silent_server_is_reported_as_a_timeout(monkeypatch):
+    monkeypatch.setattr("services.notifications.smtp.TIMEOUT_SECONDS", 0.05)
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        sender = sender_for(f"smtp://127.0.0.1:{silent.getsockname()[1]}")
+        with pytest.raises(SmtpUnavailableError, match="TimeoutError"), sender.connect():
+            pass
 
 
 def test_a_server_that_ends_every_session_gets_one_back_off_and_loses_nothing(log, service, server):

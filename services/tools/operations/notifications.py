@@ -182,8 +182,15 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
     if report.delayed:
         yield concat(
             "  ! ",
-            both("thư chưa gửi được, sẽ thử lại", "will retry the mails to"),
+            both("đã thử mà chưa gửi được cho", "an attempt has failed for"),
             f": {', '.join(report.delayed)}",
+        )
+        yield concat(
+            "    ",
+            both(
+                "Mọi thư đang chờ đều được gửi lại. Nếu nơi khác vẫn nhận được thư, đề nghị các nơi này kiểm tra địa chỉ ở bàn làm việc.",
+                "All waiting mail is retried. If other offices get theirs, ask these to check their addresses at the desk.",
+            ),
         )
     if report.refused:
         yield concat(

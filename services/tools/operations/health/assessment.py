@@ -604,7 +604,8 @@ def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> Iterator[
         )
     if any(_values(snapshot, "thidua_evidence_blocked")):
         yield Problem(
-            "evidence", both("tệp kiểm chứng chưa cất được", "evidence files cannot be stored")
+            "evidence",
+            both("có tệp kiểm chứng chưa cất được", "one or more evidence files cannot be stored"),
         )
     if stuck := sum(_values(snapshot, "thidua_direct_streams_stuck")):
         yield Problem(

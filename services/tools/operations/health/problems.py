@@ -71,8 +71,8 @@ REMEDIES: Final[dict[Kind, str]] = {
     ),
     "delivery": (
         both(
-            "Sửa máy chủ thư hoặc báo cho bên nhận webhook.",
-            "Fix the mail server, or contact the webhook's receiver.",
+            "Xem nơi nào chưa nhận được; sửa máy chủ thư hoặc địa chỉ của nơi đó, hoặc báo cho bên nhận webhook.",
+            "See who is affected; fix the mail server or that office's address, or contact the webhook's receiver.",
         )
     ),
     "disk": _FREE_SPACE,
@@ -80,8 +80,8 @@ REMEDIES: Final[dict[Kind, str]] = {
     "entry-point": _READ_LOG,
     "evidence": (
         both(
-            "Địa chỉ /v1/evidence của cổng tiếp nhận nêu nguyên nhân.",
-            "The door's /v1/evidence names the cause.",
+            "Nhật ký của cổng tiếp nhận nêu nguyên nhân (evidence_waits), hoặc tệp và đơn vị gửi (evidence_file_waits).",
+            "The door's log names the cause (evidence_waits), or the file and its unit (evidence_file_waits).",
         )
     ),
     "gate": (
