@@ -112,6 +112,20 @@ def test_mounts_follow_edited_and_replaced_secrets_and_never_hold_the_root_key(
     assert not list(mounts.rglob("root.pem"))
 
 
+@pytest.mark.parametrize(("name", "marks"), [("sandbox/thu", 2), ("so.example.vn/p0", 1)])
+def test_only_a_real_logs_name_identifies_the_owner_of_the_databases_roles(tmp_path, name, marks):
+    found = set()
+    for folder in ("one", "two", "two"):
+        provision = SecretsFolder(tmp_path / folder, owned=False)
+        provision.folder.mkdir(exist_ok=True)
+        provision.store_log_name(name)
+        provision.create_missing_secrets()
+        script = (provision.folder / "postgres_roles.sql").read_text()
+        found.add(script.partition("mark text := ")[2].partition(";")[0])
+
+    assert len(found) == marks
+
+
 def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_no_setting_opens_it(
     tmp_path: Path,
 ) -> None:

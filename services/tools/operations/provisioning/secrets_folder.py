@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import os
 from dataclasses import dataclass, field, replace
+from hashlib import sha256
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
@@ -214,7 +215,7 @@ class SecretsFolder:
         self._read_or_create(
             "notification_roots.pem", APPLICATION_UID, lambda: NOTIFICATION_ROOTS, READABLE
         )
-        self._read_or_create("postgres_password", STORE_UID, new_password)
+        superuser = self._read_or_create("postgres_password", STORE_UID, new_password)
         self._read_or_create(
             "store_authorities.pem", APPLICATION_UID, lambda: AUTHORITIES, READABLE
         )
@@ -226,7 +227,11 @@ class SecretsFolder:
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
         named = self.folder / ORIGIN_FILE
-        roles = create_roles_sql(passwords, named.read_text("utf-8") if named.exists() else "")
+        installation = named.read_text("utf-8") if named.exists() else ""
+        if installation.startswith("sandbox/"):
+            # All sandboxes begin with one name, so a digest of a random secret tells them apart.
+            installation += f":{sha256(superuser.encode()).hexdigest()[:8]}"
+        roles = create_roles_sql(passwords, installation)
         self._write_if_changed("postgres_roles.sql", STORE_UID, roles)
         self._write_if_changed(DIGESTS_FILE, APPLICATION_UID, key_digests(self.folder / FOUNDING))
         forget_changed_passwords(self.folder / FOUNDING, self.folder)
