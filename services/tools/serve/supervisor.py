@@ -143,12 +143,23 @@ class Supervisor:
         """Restart a process. If that fails, the supervisor's next check schedules another attempt."""
         try:
             if name == REDIS:
-                self._system.valkey.start()
+                self._start_redis()
             else:
                 self._replace_taken_port(name)
                 self._system.launch(name)
         except (NotStartedError, OSError) as error:
             self._report(message_of(error))
+
+    def _start_redis(self) -> None:
+        """Start Redis on its port, which cannot change while the services run with its address."""
+        if _is_taken(port := self._system.valkey.port):
+            advice = both(
+                f"cổng {port} đã bị chương trình khác dùng; hãy dừng rồi chạy lại thidua serve để dùng cổng mới",
+                f"another program has taken port {port}; stop thidua serve and start it again, to use a new port",
+            )
+            self._report(concat(f"{REDIS}: ", advice))
+        else:
+            self._system.valkey.start()
 
     def _replace_taken_port(self, name: str) -> None:
         ports = self._system.ports

@@ -1,6 +1,7 @@
 """``thidua serve`` and ``thidua admin`` with all their processes."""
 
 import json
+import os
 import shutil
 import signal
 import socket
@@ -154,6 +155,23 @@ def test_a_service_whose_port_was_taken_moves_to_another(running):
         wait_until(lambda: not is_alive(caretaker), "the caretaker's restart")
         wait_until(lambda: running.admin("status").returncode == 0, running.output)
         assert entry(running.url, running.register_unit("YBI"))
+
+
+@pytest.mark.extended
+def test_a_taken_port_of_redis_is_named_and_used_again_once_it_is_free(running):
+    port = httpx.URL((running.data / "run" / "redis_url").read_text().strip()).port
+    redis = int((running.data / "run" / "redis.pid").read_text().split()[0])
+    running.process.send_signal(signal.SIGSTOP)
+    try:
+        os.kill(redis, signal.SIGKILL)
+        wait_until(lambda: not is_listening(port), "the end of Redis")
+        other_program = socket.create_server(("127.0.0.1", port))
+    finally:
+        running.process.send_signal(signal.SIGCONT)
+
+    with other_program:
+        wait_until(lambda: f"taken port {port}; stop thidua serve" in running.output(), "advice")
+    wait_until(lambda: running.admin("status").returncode == 0, running.output)
 
 
 def is_listening(port):
