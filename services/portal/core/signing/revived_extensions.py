@@ -1,4 +1,4 @@
-"""The warning that an earlier deadline in a regulation brings a cancelled or overtaken extension back into force."""
+"""The warning that a regulation's new deadline does not apply in a cluster, because of an extension or an old cancellation."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def revived_extension_warnings(
             continue
         for name, last_day in after.frame(subject).extensions.items():
             was, now = getattr(old.deadlines, name), getattr(new.deadlines, name)
-            if was and now and now.last_day < last_day <= was.last_day:
+            if now and now != was and now.last_day < last_day:
                 label = words.label("deadline", name).capitalize()
                 day = words.format_date(last_day.isoformat())
                 yield words.t(

@@ -95,6 +95,7 @@ class PointChanges:
         computed = {
             row["criterion"]: row for row in computed_changes(self._read, self._cycle, unit)
         }
+        excused = reasons_of_former_member(self._read, self._cycle, unit, self._table)
         # An upheld protest replaces the finding, which still explains why the points fell.
         found = self._scores
         if found.protests:
@@ -108,7 +109,7 @@ class PointChanges:
             first = findings.get(code, score)
             finding = None
             if row := computed.get(code):
-                finding = Finding("computed", row["points"], self._computed_reason(row), None)
+                finding = Finding("computed", row["points"], excused.get(code, row["reason"]), None)
             elif first.position is not None:
                 by = self._author(first.position)
                 finding = Finding(
@@ -123,16 +124,6 @@ class PointChanges:
                 protests=protests,
                 task=self._tasks.criteria.get(code),
             )
-
-    def _computed_reason(self, row: Row) -> str:
-        """Return the reason for computed points, without blaming a former member for a report that it never owed."""
-        unit, ladder = self._scores.unit, self._table.lines[row["criterion"]].ladder
-        if ladder is not None and row["position"] is None:
-            deadlines = read_reporting(self._read, self._cycle, unit).deadlines
-            due = deadline_of_report(deadlines, ladder.report)
-            if due and read_leaving_days(self._read, self._cycle, due.last_day, {unit}):
-                return "Không có báo cáo, vì đơn vị không còn là thành viên khi đến hạn nộp"
-        return str(row["reason"])
 
     def _adjustments(self) -> Iterator[PointChange]:
         claims = {row["adjustment"]: row for row in self._scores.claims}
@@ -166,6 +157,22 @@ class PointChanges:
             for row in rows
             if row[about] == code
         )
+
+
+def reasons_of_former_member(
+    read: ReadSnapshot, cycle: str, unit: str, table: ScoringTableV5
+) -> dict[str, str]:
+    """Return a reason for each criterion of punctuality whose report fell due after *unit* had left, and was not sent."""
+    reporting, reasons = read_reporting(read, cycle, unit), {}
+    for line in table.criteria:
+        if line.ladder is None or line.ladder.report in reporting.days:
+            continue
+        due = deadline_of_report(reporting.deadlines, line.ladder.report)
+        if due and read_leaving_days(read, cycle, due.last_day, {unit}):
+            reasons[line.code] = (
+                "Không có báo cáo, vì đơn vị không còn là thành viên khi đến hạn nộp"
+            )
+    return reasons
 
 
 def _author(read: ReadSnapshot, position: int) -> str:

@@ -16,6 +16,7 @@ from services.portal.core.rendering.leadership import leadership_context
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.dossiers.routes import missing_documents_by_unit
+from services.portal.features.scoring.point_changes import reasons_of_former_member
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.reporting.progress import Board
 from services.reporting.projections.awards.award_queries import read_awards
@@ -131,6 +132,9 @@ def _pages(site: Site, language: str) -> APIRouter:
                 "scores": read_unit_scores(read, cycle, code),
                 "criteria": {item.code: item for item in criteria},
                 "table": rules.rules.scoring if rules else None,
+                "excused": reasons_of_former_member(read, cycle, code, rules.rules.scoring)
+                if rules
+                else {},
                 "reports": list_reports(read, cycle, code),
                 "empty_reports": [
                     one["position"] for one in submitted_reports(read, cycle, code) if one["empty"]

@@ -82,7 +82,24 @@ async def test_a_former_member_is_blamed_only_for_a_report_that_it_owed(
     desk = text_of((await former.client.get("/ban-lam-viec/CC")).text)
 
     assert ("Không nộp báo cáo năm" in desk) == is_blamed
-    assert ("không còn là thành viên khi đến hạn nộp" in desk) != is_blamed
+    for text in (desk, text_of((await former.client.get(f"/nam/{CYCLE}/don-vi/CC")).text)):
+        assert ("không còn là thành viên khi đến hạn nộp" in text) != is_blamed
+
+
+async def test_every_move_of_a_deadline_names_the_cluster_that_keeps_another(tmp_path):
+    office = new_cluster(tmp_path, judge_version=10)
+    await office.sign(SET_UP)
+    for extension in (day("20/11"), ""):
+        await office.sign({"gia-han/yearly_report": extension})
+    second = CYCLE.replace("K1", "K2")
+    office.send(json.loads(json.dumps(cluster_events(("EE", "FF"), "Cụm 2")).replace("K1", "K2")))
+    own_rules = {key: text for key, text in SET_UP.items() if not key.startswith("han/")}
+    await office.sign(own_rules | {"lanh-dao/0": "EE", "lanh-dao/1": "FF"}, second)
+    await office.sign({"han/yearly_report": day("5/11")}, second)
+
+    review = await office.post("", {"han/yearly_report": day("3/11")}, second)
+
+    assert "Cụm số 1: hạn" in text_of(review.text)
 
 
 @pytest.mark.parametrize(("version", "words"), [(10, "chấm điểm"), (11, "chấm đủ điểm")])
