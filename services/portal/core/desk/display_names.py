@@ -419,8 +419,15 @@ class DisplayNames:
         Return a function that looks up the options for each kind of choice in a task's form.
 
         The options are those of :meth:`options`, except that a commendation's form lists only the titles allowed
-        for it.
+        for it, and a vote on a deputy lists no unit that holds a seat in that year.
         """
+        data = task.offer.data
+        if isinstance(data, b.BallotOpened) and data.about == "deputy" and data.for_year:
+            cycle = f"{parse_subject(self._subject).cluster_path}/{data.for_year}"
+            holders = {seat.holder for seat in self._ledger.seats(cycle, self._day)}
+            barred = holders.difference(data.nominees)
+            free = {code: name for code, name in self.units.items() if code not in barred}
+            return lambda kind: free if kind == "unit" else self.options(kind)
         commendation = event_field(task.offer.data, "commendation")
         if commendation is None:
             return self.options

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from datetime import timedelta
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import (
@@ -41,6 +43,11 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
     if conference is None or conference.starts is None:
         return None
     data = data.as_of_date(conference.starts).as_issued_at(conference.position or 0)
+    if data.issued_on == data.document_date and data.officers.chair != conference.presiding:
+        # The day's officers include a chair whom this meeting elected, and who did not convene it.
+        eve = replace(data, issued_on=data.document_date - timedelta(days=1))
+        if eve.officers.is_deputising and eve.officers.chair == conference.presiding:
+            data = eve
     occasion = {
         "year-end": "Hội nghị công tác thi đua",
         "by-election": data.apply_cluster_terms("Hội nghị bầu bổ sung lãnh đạo Cụm"),

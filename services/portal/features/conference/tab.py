@@ -186,6 +186,14 @@ def _general_table(year: YearEditor, session: Session, approved: Cell | None) ->
                 )
             )
     notes += _votes_without_meeting(year, session)
+    seats = year.ledger.seats(year.cycle, year.today)
+    if not session.is_by_election and any(seat.awaits("election") for seat in seats):
+        notes.append(
+            year.t(
+                "Các bảng bầu ở thẻ này là cho năm sau. Chức danh đang khuyết của năm nay được bầu bổ sung ở Màn hình hội nghị.",
+                "The elections on this tab are for next year. This year's vacant seat is filled on the conference's screen.",
+            )
+        )
     if not approved and not session.is_by_election:
         notes.append(
             year.t(

@@ -228,6 +228,35 @@ async def test_a_ballots_form_offers_only_the_modes_that_can_be_opened(year):
     assert await modes() == ["paper", "roll-call"]
 
 
+async def test_a_vote_on_the_deputy_does_not_offer_the_chair(year):
+    year.end_term("deputy", "BB")
+
+    form = await year.page(await year.task("AA", "ballot-opened"))
+
+    assert set(form.xpath("//input[@name='nominees']/@value")) == set(UNITS) - {"AA"}
+
+
+async def test_the_invitation_to_a_meeting_of_the_same_day_is_not_the_winners(year):
+    year.end_term("chair", "AA")
+    year.wait(7)
+    meet(year)
+    vote(year, "CC")
+
+    invitation = await year.text(f"/nam/{CYCLE}/van-ban/giay-moi/hop")
+
+    assert "Chủ trì: Đơn vị BB" in invitation
+
+
+async def test_the_year_end_cells_say_that_they_do_not_fill_this_years_seat(year):
+    await rank(year)
+    note = "Các bảng bầu ở thẻ này là cho năm sau"
+    assert note not in await year.authority.tab("hoi-nghi", {"hoi-nghi/ngay": day("10/6")})
+
+    year.end_term("deputy", "BB")
+
+    assert note in await year.authority.tab("hoi-nghi", {"hoi-nghi/ngay": day("10/6")})
+
+
 async def test_the_task_for_a_by_elections_minutes_names_its_meeting(year):
     year.end_term("chair", "AA")
     meet(year)
