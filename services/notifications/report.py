@@ -36,7 +36,7 @@ class DeliveryReport:
     A summary of deliveries: the number of mail addresses, the number of mails in each state, and the failures.
 
     ``refused`` lists the owners of the addresses that the mail server rejects, and ``delayed`` those of the
-    mails that wait for another attempt.
+    mails that wait for another attempt. ``waiting`` lists the owners of all unsent mails.
     """
 
     addresses: int
@@ -47,6 +47,7 @@ class DeliveryReport:
     endpoints: list[EndpointReport]
     removed_endpoints: list[RemovedEndpoint]
     delayed: list[str] = field(default_factory=list)
+    waiting: list[str] = field(default_factory=list)
 
 
 def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport:
@@ -56,16 +57,17 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
     refused = store.rows(select(addresses.c.owner).where(addresses.c.error.is_not(None)))
     has_failed = (mails.c.state == "pending", mails.c.error.is_not(None))
     delayed = store.rows(select(mails.c.owner).where(*has_failed).distinct())
-    # A mail that gets through resets the server's count, although an address still fails.
-    failures = (store.variable(SERVER_FAILURE) or {}, _longest_refusal(store))
-    failure = max(failures, key=lambda one: one.get("failures", 0))
+    waiting = store.rows(select(mails.c.owner).where(mails.c.state == "pending").distinct())
+    server, mail = store.variable(SERVER_FAILURE) or {}, _longest_refusal(store)
+    failure = mail if not server or (mail and server.get("is_at_suspect")) else server
     with store.reading() as connection:
         removed = removed_with_backlog(connection)
     return DeliveryReport(
         addresses=address_count,
         mails={"pending": 0, "sent": 0, "failed": 0} | {row[0]: row[1] for row in counts},
         refused=sorted({owner for (owner,) in refused}),
-        smtp_failures=failure.get("failures", 0),
+        # A mail that gets through resets the server's count, although an address still fails.
+        smtp_failures=max(server.get("failures", 0), mail.get("failures", 0)),
         smtp_error=failure.get("error"),
         endpoints=[
             EndpointReport(
@@ -76,6 +78,7 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
         ],
         removed_endpoints=removed,
         delayed=sorted(owner for (owner,) in delayed),
+        waiting=sorted(owner for (owner,) in waiting),
     )
 
 

@@ -23,6 +23,7 @@ from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server
 from tests.reporting.entries import MINISTRY
 from thidua.contracts import units as u
 from thidua.errors import SettingsError
+from thidua.service.embedded_redis import free_port
 from thidua.testing.story import local
 
 pytestmark = pytest.mark.real_clock
@@ -144,9 +145,7 @@ def test_an_address_that_ends_the_session_goes_last_and_is_named(log, service, s
     assert report.smtp_error == "interrupted: SMTP 421"
 
 
-def test_an_address_that_keeps_failing_stays_reported_while_other_mail_gets_through(
-    log, service, server
-):
+def test_a_failing_address_stays_reported_and_does_not_hide_an_outage(log, service, server):
     sender, counts = sender_for(server.url), []
     server.replies = {"lca@example.vn": "421 4.3.0 Lookup failed"}
     log.adjust("Nộp muộn", "LCA")
@@ -157,6 +156,13 @@ def test_an_address_that_keeps_failing_stays_reported_while_other_mail_gets_thro
         counts.append(delivery_report(service.store, ()).smtp_failures)
 
     assert counts == [1, 2, 3, 4]
+
+    log.adjust("Nộp muộn", "SLA")
+    service.write(timedelta(hours=1))
+    service.outbox.deliver(sender_for(f"smtp://127.0.0.1:{free_port()}").connect, service.now)
+
+    report = delivery_report(service.store, ())
+    assert (report.smtp_error, report.waiting) == ("ConnectionRefusedError", ["LCA", "SLA"])
 
 
 def test_a_silent_server_is_reported_as_a_timeout(monkeypatch):

@@ -179,6 +179,12 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
             both("máy chủ thư", "the mail server"),
             f": {report.smtp_error} × {report.smtp_failures}",
         )
+    if report.waiting and (report.smtp_failures or report.delayed):
+        yield concat(
+            "  ! ",
+            both("thư đang chờ gửi cho", "mail is waiting for"),
+            f": {', '.join(report.waiting)}",
+        )
     if report.delayed:
         yield concat(
             "  ! ",
@@ -188,8 +194,8 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
         yield concat(
             "    ",
             both(
-                "Mọi thư đang chờ đều được gửi lại. Nếu nơi khác vẫn nhận được thư, đề nghị các nơi này kiểm tra địa chỉ ở bàn làm việc.",
-                "All waiting mail is retried. If other offices get theirs, ask these to check their addresses at the desk.",
+                "Nếu chỉ các nơi này có thư đang chờ, đề nghị họ kiểm tra địa chỉ ở bàn làm việc. Để gửi lại ngay: notifications retry",
+                "If only these offices have waiting mail, ask them to check their addresses at the desk. To retry now: notifications retry",
             ),
         )
     if report.refused:

@@ -605,7 +605,10 @@ def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> Iterator[
     if any(_values(snapshot, "thidua_evidence_blocked")):
         yield Problem(
             "evidence",
-            both("có tệp kiểm chứng chưa cất được", "one or more evidence files cannot be stored"),
+            both(
+                "có tệp kiểm chứng chưa cất được hoặc chưa quét vi-rút được",
+                "one or more evidence files cannot be stored or scanned",
+            ),
         )
     if stuck := sum(_values(snapshot, "thidua_direct_streams_stuck")):
         yield Problem(

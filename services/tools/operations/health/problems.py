@@ -105,7 +105,10 @@ REMEDIES: Final[dict[Kind, str]] = {
     ),
     "parked": both("Gửi lý do cho người phát triển.", "Send the reasons to the developers."),
     "process": _READ_LOG,
-    "redis": both("Khởi động Redis và đọc nhật ký của nó.", "Start Redis and read its log."),
+    "redis": both(
+        "Khởi động Redis và đọc nhật ký của nó; nếu chạy trên một máy không có Docker, hãy đọc thông báo của lệnh đang chạy hệ thống.",
+        "Start Redis and read its log; without Docker, read the output of the command that runs the system.",
+    ),
     "redis-disk": _FREE_SPACE,
     "redis-memory": (
         both(
