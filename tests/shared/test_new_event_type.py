@@ -18,10 +18,12 @@ from tests.rules.mistakes.years import EXTENDED, PLAYED_FROM_EXAMPLE, year_named
 from tests.shared.contracts.schemas import GOLDEN
 from tests.snapshots.log import FIRST_JUDGE_VERSION
 from tests.snapshots.steps import read_additions
-from thidua.contracts import CONTRACTS, SERVICES, EventData, event_of
+from thidua.contracts import CONTRACTS, SERVICES, EventData, Role, event_of
+from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.remedies import REMEDIES, NoRemedy
 from thidua.deciding.judge_versions import CHANGES, NEWEST
+from thidua.words._instructions import instruction
 from thidua.words._plurals import format_sentence
 from thidua.words.events import EVENTS, event_name
 
@@ -74,6 +76,9 @@ def lacks_of(kind):
         return
     for noun in uncounted_nouns(kind, EVENTS[kind.TYPE].en):
         yield f"shared/thidua/words/_plurals.py: the counted noun “{noun}”"
+    is_task = Role.SERVICE not in kind.ROLES and ABOUT[kind.TYPE].is_task
+    if is_task and instruction(kind.TYPE, "en") == event_name(kind.TYPE, "en"):
+        yield "shared/thidua/words/_instructions.py: the verb of its short name, for the task's title"
     if not issubclass(kind, judged(service)):
         yield f"services/{service}/domain/: a row in the rules of its topic"
     if issubclass(kind, DerivedEventData) == (kind in REMEDIES):
