@@ -49,6 +49,12 @@ class DeliveryReport:
     delayed: list[str] = field(default_factory=list)
     waiting: list[str] = field(default_factory=list)
 
+    @property
+    def is_server_failing(self) -> bool:
+        """Whether the latest failure is the server's, or is not yet known to belong to one mail."""
+        own = (INTERRUPTED, SendingRefusedError.PREFIX)
+        return self.smtp_error is not None and not self.smtp_error.startswith(own)
+
 
 def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport:
     """Return the state of the mails and of the *configured* endpoints."""

@@ -156,6 +156,7 @@ def test_a_failing_address_stays_reported_and_does_not_hide_an_outage(log, servi
         counts.append(delivery_report(service.store, ()).smtp_failures)
 
     assert counts == [1, 2, 3, 4]
+    assert not delivery_report(service.store, ()).is_server_failing
 
     log.adjust("Nộp muộn", "SLA")
     service.write(timedelta(hours=1))
@@ -163,6 +164,7 @@ def test_a_failing_address_stays_reported_and_does_not_hide_an_outage(log, servi
 
     report = delivery_report(service.store, ())
     assert (report.smtp_error, report.waiting) == ("ConnectionRefusedError", ["LCA", "SLA"])
+    assert report.is_server_failing
 
 
 def test_a_silent_server_is_reported_as_a_timeout(monkeypatch):

@@ -185,7 +185,16 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
             both("thư đang chờ gửi cho", "mail is waiting for"),
             f": {', '.join(report.waiting)}",
         )
-    if report.delayed:
+    if report.is_server_failing:
+        yield concat(
+            "    ",
+            both(
+                "Nếu lỗi này còn, hãy kiểm tra máy chủ thư, rồi chạy",
+                "If this error stays, check the mail server, and then run",
+            ),
+            ": notifications retry",
+        )
+    elif report.delayed:
         yield concat(
             "  ! ",
             both("đã thử mà chưa gửi được cho", "an attempt has failed for"),
@@ -194,8 +203,8 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
         yield concat(
             "    ",
             both(
-                "Nếu chỉ các nơi này có thư đang chờ, đề nghị họ kiểm tra địa chỉ ở bàn làm việc. Để gửi lại ngay: notifications retry",
-                "If only these offices have waiting mail, ask them to check their addresses at the desk. To retry now: notifications retry",
+                "Nếu nơi khác vẫn nhận được thư, đề nghị nơi chưa gửi được kiểm tra địa chỉ ở bàn làm việc. Để gửi lại ngay: notifications retry",
+                "If other mail gets through, ask the offices on the line above to check their addresses at the desk. To retry now: notifications retry",
             ),
         )
     if report.refused:
