@@ -484,7 +484,7 @@ def task_title(task: Task, names: DisplayNames) -> str:
     if isinstance(data, CycleOpened):
         # Name the year being opened, because the page belongs to a different year.
         details = names._formatter.year_span(task.offer.subject)
-    if isinstance(data, b.MinutesIssued | b.ConferenceClosed):
+    if isinstance(data, b.MinutesIssued | b.ConferenceClosed | b.ConferenceTakenOver):
         details = _by_election_meeting(task.offer.subject, data.conference, names)
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
 

@@ -23,7 +23,7 @@ from services.portal.core.documents.subjects import without_duplicates
 from services.portal.features.conference.slips import read_slips
 from services.reporting.projections.conference.conferences import conferences, list_conferences
 from services.reporting.projections.conference.standing import read_meeting_kinds
-from services.reporting.projections.voting.ballot_queries import ballot_summaries
+from services.reporting.projections.voting.ballot_queries import ballot_summaries, list_ballots
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
@@ -43,10 +43,10 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
     if conference is None or conference.starts is None:
         return None
     data = data.as_of_date(conference.starts).as_issued_at(conference.position or 0)
-    if data.issued_on == data.document_date and data.officers.chair != conference.presiding:
+    if data.issued_on == data.document_date and _elected_chair(data, conference):
         # The day's officers include a chair whom this meeting elected, and who did not convene it.
         eve = replace(data, issued_on=data.document_date - timedelta(days=1))
-        if eve.officers.is_deputising and eve.officers.chair == conference.presiding:
+        if eve.officers.is_deputising:
             data = eve
     occasion = {
         "year-end": "Hội nghị công tác thi đua",
@@ -72,6 +72,13 @@ def build_conference_invitation(data: DocumentData) -> OfficialDocument | None:
         ),
         Paragraph(f"Liên hệ: {ask('lien-he', 'Người liên hệ, số điện thoại')}./."),
         *chair_signature_blocks(data, "Như trên"),
+    )
+
+
+def _elected_chair(data: DocumentData, conference: Conference) -> bool:
+    return any(
+        (one.conference, one.about, one.for_year) == (conference.conference, "chair", data.year)
+        for one in list_ballots(data.read, data.cycle)
     )
 
 

@@ -23,6 +23,7 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
+from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.leadership import presiding
 from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import local_day, parse_instant
@@ -314,3 +315,19 @@ def _with_attendance(
         remote=list(dict.fromkeys(remote)),
         absent=[unit for unit in dict.fromkeys(absent) if unit not in {*present, *remote}],
     )
+
+
+def presider_before_late_takeover(read: ReadSnapshot, meeting: Row) -> Row | None:
+    """
+    Return who presided over a closed *meeting*'s last vote, if another unit has taken the meeting over since.
+
+    That unit only finishes the minutes, and never sat in the chair.
+    """
+    cycle, name = meeting["cycle"], meeting["conference"]
+    latest = read.first(presiding, cycle=cycle, conference=name)
+    if latest is None or not meeting["closed_at"] or latest["position"] < meeting["closed_at"]:
+        return None
+    if not read.first(timeline, position=latest["position"], type=b.ConferenceTakenOver.TYPE):
+        return None
+    held = sorted(read.rows(ballots, cycle=cycle, conference=name), key=itemgetter("position"))
+    return read.first(former_presiding, cycle=cycle, ballot=held[-1]["ballot"]) if held else None

@@ -19,6 +19,7 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
+from services.reporting.projections.conference.attendance import presider_before_late_takeover
 from services.reporting.projections.conference.conference_records import proceedings
 from services.reporting.projections.officers.leadership import presiding_units
 from thidua.clock import local_day, parse_instant, start_of_local_day
@@ -345,6 +346,8 @@ def list_conferences(read: ReadSnapshot, cycle: str) -> list[Conference]:
             fields["discussion"], fields["conclusions"] = notes["discussion"], notes["conclusions"]
         if row["conference"] in presides:
             fields["presiding"], fields["chair_absent"] = presides[row["conference"]]
+        if former := presider_before_late_takeover(read, row):
+            fields["presiding"], fields["chair_absent"] = former["unit"], former["chair_absent"]
         for name in _LIST_FIELDS:
             fields[name] = fields[name] or []
         results.append(Conference(**fields))

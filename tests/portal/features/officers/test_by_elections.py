@@ -236,15 +236,24 @@ async def test_a_vote_on_the_deputy_does_not_offer_the_chair(year):
     assert set(form.xpath("//input[@name='nominees']/@value")) == set(UNITS) - {"AA"}
 
 
-async def test_the_invitation_to_a_meeting_of_the_same_day_is_not_the_winners(year):
+async def test_a_by_elections_winner_neither_invited_to_it_nor_presides_by_finishing_its_minutes(
+    year,
+):
     year.end_term("chair", "AA")
     year.wait(7)
     meet(year)
     vote(year, "CC")
+    year.send(b.ConferenceClosed(conference="hop"), "BB")
+    year.wait(7)
+    year.end_term("deputy", "BB")
+    assert "chủ trì hội nghị: bầu bổ sung ngày" in await year.text("/ban-lam-viec/CC")
+    year.send(b.ConferenceTakenOver(conference="hop"), "CC")
 
     invitation = await year.text(f"/nam/{CYCLE}/van-ban/giay-moi/hop")
+    minutes = await year.text(f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi/hop")
 
     assert "Chủ trì: Đơn vị BB" in invitation
+    assert "Đơn vị BB" in minutes.partition("4. Chủ trì:")[2].partition("5. Thư ký")[0]
 
 
 async def test_the_year_end_cells_say_that_they_do_not_fill_this_years_seat(year):
