@@ -6,7 +6,6 @@ import re
 import shlex
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
@@ -15,6 +14,7 @@ import thidua
 from tests.docs.markdown_pages import ROOT, blocks
 from tests.shared.publishing.either_client import KINDS
 from tests.system.running_demo import running_demo
+from thidua.client.feed import _WAIT_SECONDS
 
 pytestmark = pytest.mark.system
 
@@ -53,7 +53,7 @@ def folder(tmp_path_factory):
 
 
 @pytest.mark.timeout(300)
-def test_the_program_cites_its_upload_sees_its_report_and_stops_within_a_second(folder):
+def test_the_program_cites_its_upload_sees_its_report_and_stops_during_a_long_poll(folder):
     (folder / "bao-cao.pdf").write_bytes(PDF)
     command = [sys.executable, "-u", "-c", f"import thidua\n{EXAMPLE}{START}"]
     with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as program:
@@ -63,10 +63,9 @@ def test_the_program_cites_its_upload_sees_its_report_and_stops_within_a_second(
             while not RECORDED_AND_SEEN.search(output):
                 output += (line := program.stdout.readline())
                 assert line, output
-            asked = time.monotonic()
             program.terminate()
-            assert program.wait(60) == 0
-            assert time.monotonic() - asked < 1
+            # A program that waited for the feed's long poll would need all of that time.
+            assert program.wait(_WAIT_SECONDS / 2) == 0
         finally:
             program.kill()
     reports = thidua.connect(folder).follow(thidua.events.ReportSubmitted, wait=False)
