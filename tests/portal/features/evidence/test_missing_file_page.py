@@ -109,6 +109,8 @@ def test_a_file_that_a_restore_lost_is_named_until_its_unit_uploads_it_again(
         page.goto(desk)
         expect(page.locator("h1")).to_contain_text("Sở LCA")
         expect(page.locator("main")).not_to_contain_text("Thiếu tệp")
+        # The desk goes on asking for drafts, which would fail when the server stops.
+        page.goto("about:blank")
         copy = tmp_path / "copy.pdf"
         EvidenceClient(restored.url, ORIGIN, KID, unit.key).fetch(sha256, copy)
         assert copy.read_bytes() == file.read_bytes()
