@@ -155,12 +155,14 @@ def stores(desks: Desks, page: Page, size: int) -> None:
 
 def test_a_file_that_waits_for_the_scanner_is_not_blamed_on_the_connection(desks, page):
     stores(desks, page, 1000)
+    # No request reaches the door, whose log the other tests share.
     script = """(() => {
       const [realFetch, realNow] = [window.fetch, Date.now];
       window.fetch = (url, options) => {
-        if (options?.method !== "GET" || !`${url}`.includes("/uploads/")) return realFetch(url, options);
-        Date.now = () => realNow() + 600_000;
-        return Promise.resolve(Response.json({ state: "scanning", waits: "scanner" }));
+        if (!`${url}`.includes("/uploads")) return realFetch(url, options);
+        if (options.method === "GET") Date.now = () => realNow() + 600_000;
+        const headers = { location: "/v1/evidence/uploads/1", "upload-offset": "9999" };
+        return Promise.resolve(Response.json({ state: "scanning", waits: "scanner" }, { headers }));
       };
     })()"""
     page.evaluate(script)
