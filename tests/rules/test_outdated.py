@@ -205,10 +205,11 @@ async def test_a_member_that_is_not_ranked_is_shown_with_the_reason(together, tm
     withdraw(together, u.ScoringClosed())
     together.accepts(AT, CHAIR, u.ScoringClosed())
     paths = (f"/v1/cycles/{CYCLE}/ranking", f"{YEAR}/xep-hang", f"{YEAR}/van-ban/xep-hang/ca-nam")
-    ranking, *texts = await fetch(together, tmp_path, *paths)
+    ranking, page, paper = await fetch(together, tmp_path, *paths)
     assert ranking["left_out_reasons"] == {"DDD": "left"}
-    for text in texts:
-        assert "DDD (không còn là thành viên trước khi được chấm đủ điểm)" in text
+    assert "DDD (không còn là thành viên trước khi được chấm đủ điểm)" in page
+    # These entries name a judge version before 11, whose papers keep their wording.
+    assert "DDD (không còn là thành viên trước khi được chấm điểm)" in paper
 
 
 def test_an_older_ranking_keeps_the_table_classes_and_reasons_of_its_time(together):
