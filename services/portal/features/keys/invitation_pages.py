@@ -19,7 +19,7 @@ from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.officers.hand_over import latest_hand_over
 from services.portal.features.officers.secretaries import has_secretary
 from services.portal.features.registry.registry_tables import matching_units
-from services.reporting.name_order import name_key
+from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.keys.invitations import find_invitations, invitations
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
@@ -175,7 +175,7 @@ class _InvitationPages(DeskPages):
                 code=code,
                 inviter=request.source,
                 authority=authority,
-                clusters=dict(sorted(clusters.items(), key=lambda one: name_key(one[1]))),
+                clusters=sorted_by_name(clusters),
                 key_offices=ledger.registry(authority).key_offices,
                 chosen_cluster=cluster,
                 invitees=[invitees[source] for source in listed],
