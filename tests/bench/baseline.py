@@ -26,6 +26,7 @@ COMMITS: Final = {
     "0.10.0": "2a5b6284",
     "0.11.0": "e3d00996",
     "0.12.0": "f96114f7",
+    "0.13.0": "c138cd2b",
 }
 LAST_RELEASE: Final = [*COMMITS][-1]
 MOST_GROWTH: Final = 1.1
