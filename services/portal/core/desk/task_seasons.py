@@ -86,6 +86,13 @@ def early_notice_of_tab(
     return _notice(request, cycle, first_day)
 
 
+def early_year_end_notice(request: DeskRequest, cycle: str) -> EarlyNotice | None:
+    """Return the notice for a yearly report or a score before its season."""
+    if not request.ledger.frame(cycle).opened:
+        return None
+    return _notice(request, cycle, read_seasons(request.read, cycle).year_end)
+
+
 def early_conference_notice(request: DeskRequest, ledger: Ledger, cycle: str) -> EarlyNotice | None:
     """Return the notice for a closing conference before its season. *ledger* may include the events of a draft."""
     if not ledger.frame(cycle).opened or units.is_scoring_closed(ledger.units, cycle):

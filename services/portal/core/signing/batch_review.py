@@ -12,10 +12,9 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.personal_data import PersonalDataMatch, find_personal_data_in_text
-from services.portal.core.signing.class_warnings import class_warnings
+from services.portal.core.signing.refused_review import render_refused_review
+from services.portal.core.signing.review_checks import review_findings
 from services.portal.core.signing.rule_changes import changes_since_last_year
-from services.portal.core.signing.salary_warnings import salary_warnings
-from services.portal.core.signing.timing_warnings import timing_warnings
 from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant, local_day
 from thidua.contracts import CONTRACTS
@@ -34,6 +33,7 @@ if TYPE_CHECKING:
     from services.portal.core.forms.field_specs import FieldSpec
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.signing.batch_plan import EventBatchPlan, PlannedEvent
+    from services.portal.core.signing.findings import Finding
 
 _MAX_PERSONAL_DATA_SHOWN: Final = 20
 _UNIT_ATTRIBUTE: Final = "onbehalfof"
@@ -49,6 +49,7 @@ def render_batch_review(
     typed: FormInput,
     next_page: tuple[str, str] | None = None,
     template: str = "batch_review.html",
+    own_findings: Iterable[Finding] = (),
     **context: Any,
 ) -> Response:
     """
@@ -58,6 +59,10 @@ def render_batch_review(
     relative to the signer's workspace. *next_page* is the address and label of the link shown afterwards. A
     *template* that extends the default can fill the block ``summary`` from *context*.
     """
+    envelopes = [event.envelope for event in plan.events]
+    findings = review_findings(request, plan.ledger, envelopes, own_findings)
+    if findings.obstacles:
+        return render_refused_review(pages, request, findings, title=title, back=back, typed=typed)
     counts = Counter(event.envelope["type"] for event in plan.events)
     lookup = _NameLookup(request, plan)
     persons: dict[PersonalDataMatch, None] = {}
@@ -74,7 +79,6 @@ def render_batch_review(
                 for found in find_personal_data_in_text(text):
                     persons[PersonalDataMatch(label, found)] = None
     fields = {name: _describe_fields(request, field_specs(CONTRACTS[name].data)) for name in counts}
-    envelopes = [event.envelope for event in plan.events]
     return pages.render_page(
         template,
         f"{ROOT}/{request.code}/{back}",
@@ -93,9 +97,7 @@ def render_batch_review(
         fields=_to_json(fields),
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
-        salary_warnings=list(salary_warnings(request, plan.ledger, envelopes)),
-        class_warnings=list(class_warnings(request, plan.ledger, envelopes)),
-        untimely=timing_warnings(request, plan.ledger, envelopes),
+        findings=findings,
         rule_changes=changes_since_last_year(request, plan.ledger, envelopes),
         **context,
     )

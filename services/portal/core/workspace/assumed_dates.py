@@ -1,4 +1,4 @@
-"""The warning that a date which the user did not enter makes a step late."""
+"""The rule that only a date which somebody entered makes a step late."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from thidua.deciding._joining import fell_due_before, joining_days
+from thidua.excel.cells import day_of
 from thidua.text import display_date
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from datetime import date
+    from collections.abc import Iterable
 
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
@@ -27,17 +27,21 @@ def with_deadline(year: YearEditor, cell: Cell, unit: str, name: DeadlineName) -
     return year.declare(replace(cell, deadline=deadline))
 
 
-def lateness_warnings(year: YearEditor, assumed: Iterable[Cell]) -> Iterator[str]:
-    """Yield one warning for all *assumed* cells that miss the same deadline with the same date."""
-    late: dict[tuple[date, date], list[str]] = {}
-    for cell in assumed:
+def require_late_dates(year: YearEditor, assumed: Iterable[Cell]) -> None:
+    """Ask for each date that would make its step late, if it is *assumed* or moves along with another cell."""
+    moved = (
+        cell
+        for cell in year.cells.values()
+        if cell.deadline and cell.changes_with_source and cell.value and not cell.lock_reason
+        if not cell.deadline.days_late(day_of(cell.recorded_copy_text))
+    )
+    for cell in (*assumed, *moved):
         day = cell.value or year.today
         if cell.deadline and cell.deadline.days_late(day):
-            late.setdefault((day, cell.deadline.last_day), []).append(cell.label)
-    for days, labels in late.items():
-        taken, due = map(display_date, days)
-        listed = "; ".join(labels)
-        yield year.t(
-            f"Ngày điền sẵn {taken} đã quá hạn {due}, nên sẽ tính là nộp muộn. Nếu nhận sớm hơn, hãy ghi đúng ngày vào các ô: {listed}.",
-            f"The assumed date {taken} is after the deadline {due}, and will count as late. If they arrived earlier, enter the dates in: {listed}.",
-        )
+            taken = display_date(day)
+            due = display_date(cell.deadline.last_day)
+            message = year.t(
+                f"Hãy ghi ngày thực tế vào ô này. Ngày {taken} đã quá hạn {due}, nên hệ thống không tự điền.",
+                f"Enter the actual date here. {taken} is after the deadline {due}, so it is not assumed.",
+            )
+            year.add_error([cell], message)

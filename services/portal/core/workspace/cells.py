@@ -91,8 +91,10 @@ class Cell:
     is_changed: bool = False
     is_assumed: bool = False
     """Whether its value, or the placeholder that stands for a blank, is neither the user's nor the log's."""
+    assumption: str = ""
+    """What the signer states by accepting an assumed value, if that needs a tick apart from its tab's."""
     deadline: Deadline | None = None
-    """The deadline of the step that it dates. The review warns if an assumed date misses it."""
+    """The deadline of the step that it dates. A date that misses it is never assumed."""
     declined_text: str = ""
     """The suggested text, if the user cleared it or put the recorded one back."""
     needs_event: bool = True

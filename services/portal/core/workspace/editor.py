@@ -336,6 +336,7 @@ class YearEditor:
         placeholder: str = "",
         is_required: bool = False,
         is_assumed: bool = False,
+        assumption: str = "",
         needs_event: bool = True,
         is_prose: bool = False,
     ) -> Cell:
@@ -343,7 +344,7 @@ class YearEditor:
         Return the cell *key*, whose value in the log is *recorded*, with the draft's change if there is one.
 
         A *suggested* value, such as last year's, counts as a change unless the draft has another. *default* is
-        the text that is recorded for a blank. The review marks both as assumed, as it does a cell that
+        the text that is recorded for a blank. The review has both confirmed, as it does a cell that
         *is_assumed*. With *is_required*, a recorded value cannot be emptied.
         """
         # A dumped event holds its numbers as text.
@@ -367,6 +368,7 @@ class YearEditor:
             needs_event=needs_event,
             is_prose=is_prose,
             comparison=comparison,
+            assumption=assumption,
         )
         if kind == "share" and self.is_editing and not lock_reason:
             hint = self.t(
@@ -557,7 +559,10 @@ class YearEditor:
             suggested=is_implied or None,
         )
         value = (day or self.today) if cell.value else None
-        return self.declare(replace(cell, value=value, note=format_value("day", day)))
+        # A tick that follows from the user's own text or file is no assumption.
+        return self.declare(
+            replace(cell, value=value, note=format_value("day", day), is_assumed=False)
+        )
 
     def validate(self, cells: Sequence[Cell], kind: type[M], values: object) -> M | None:
         """Return the event data with these *values*, or ``None`` after showing why they are invalid."""

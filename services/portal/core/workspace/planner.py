@@ -14,6 +14,7 @@ from pydantic_core import to_json
 
 from services.portal.core.field_names import check_field_names, event_field
 from services.portal.core.signing.batch_plan import EventBatchPlan
+from services.portal.core.signing.findings import Finding, Information, Question
 from services.portal.core.workspace.cells import YES, format_value
 from services.portal.core.workspace.date_order import WaitingDate, find_waiting_date
 from services.portal.core.workspace.draft import Change, Draft
@@ -59,7 +60,7 @@ class Planner:
         self.year, self.batch = year, EventBatchPlan(year.request)
         self.questions: dict[str, Cell] = {}
         """What the review asks once, such as the reason for the corrections."""
-        self.warnings: list[str] = []
+        self.findings: list[Finding] = []
         self._planned_texts: dict[str, str] = {}
         """The text with which each cell enters a planned event."""
         self._removed_cells: dict[str, Cell] = {}
@@ -136,7 +137,7 @@ class Planner:
                     "không được ghi, vì nội dung mà ô này đi kèm đang để trống, không còn nữa hoặc đã có giá trị riêng",
                     "this is not recorded, because the item that it belongs to is blank, is gone or has a value of its own",
                 )
-                self.warnings.append(f"{cell.label}: {reason}.")
+                self.findings.append(Question(f"{cell.label}: {reason}."))
                 self._unrecorded_keys.add(cell.key)
             elif item and item.position not in planned and cell.key not in year.unedited.cells:
                 # Only the draft brings this cell back, so there is no recorded fact to remove.
@@ -151,7 +152,7 @@ class Planner:
                 "These values no longer have a cell, so this signature does not record them",
             )
             named = "; ".join(year.describe_text_without_cell(*one) for one in lost.items())
-            self.warnings.append(f"{words}: {named}.")
+            self.findings.append(Question(f"{words}: {named}."))
 
     def refuse_under_older_rules(self, cells: Sequence[Cell]) -> bool:
         """Refuse a change that only the newest judge version can record or mark. Return ``False``."""
@@ -310,7 +311,7 @@ class Planner:
         """Return whether only somebody else can change the item, and warn that it stays."""
         is_locked = bool(fact.cells) and all(cell.lock_reason for cell in fact.cells)
         if is_locked:
-            self.warnings.append(self.year.locked_warning(fact.cells[0]))
+            self.findings.append(Information(self.year.locked_warning(fact.cells[0])))
         return is_locked
 
     def _withdraw(self, fact: Fact) -> bool:

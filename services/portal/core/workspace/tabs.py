@@ -5,6 +5,8 @@ from __future__ import annotations
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
+from services.portal.core.signing.findings import Finding
+from services.portal.core.workspace.assumed_dates import require_late_dates
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.date_order import check_dates
 from services.portal.core.workspace.planner import Planner
@@ -22,8 +24,8 @@ class Link(NamedTuple):
     url: str
 
 
-Note = Table | str | Link
-"""What the review shows besides the changes: an effect, a warning, or a page that it offers after signing."""
+Note = Table | Finding | Link
+"""What the review shows besides the changes: an effect, a finding, or a page that it offers after signing."""
 
 
 class Part(NamedTuple):
@@ -77,7 +79,7 @@ class PlannedYear(NamedTuple):
         return [table for one in pages if name in one for table in one[name]()]
 
     def notes(self) -> list[Note]:
-        return [*(note for _, part in self.parts for note in part.notes()), *self.planner.warnings]
+        return [*(note for _, part in self.parts for note in part.notes()), *self.planner.findings]
 
 
 def plan_year(
@@ -104,6 +106,7 @@ def plan_year(
         parts.append((slug, part))
     planner.check_unplanned_edits()
     check_dates(year, planner.waiting_dates)
+    require_late_dates(year, (cell for cell, _ in planner.assumptions))
     return PlannedYear(year, planner, parts)
 
 

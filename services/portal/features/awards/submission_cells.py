@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.assumed_dates import with_deadline
 from services.portal.core.workspace.cells import Cell, is_row_filled, stored_file
 from services.portal.core.workspace.editor import OFFICER
@@ -86,20 +87,26 @@ class Submission:
     def is_sent(self) -> bool:
         return is_row_filled(self.day, self.file)
 
-    def warnings(self, year: YearEditor) -> Iterator[str]:
-        """Say what a newly chosen file stands for. The log has one file for the submission and the cluster's report."""
+    def questions(self, year: YearEditor) -> Iterator[Question]:
+        """Ask what a newly chosen file stands for. The log has one file for the submission and the cluster's report."""
         if not (self.file.is_changed and self.file.value):
             return
         if self.file.recorded_item:
-            yield year.t(
+            text = year.t(
                 "Tệp vừa chọn sẽ thay tờ trình và báo cáo mà Cụm đã gửi. Nếu đây là giấy tờ của một đơn vị, hãy bỏ thay đổi này và đính kèm vào hồ sơ của đơn vị đó.",
                 "This file replaces the submission and report that the cluster has sent. If it is a unit's paper, discard this change and attach it to that unit's dossier.",
             )
+            answer = year.t("Đây là tờ trình mới của Cụm", "This is the cluster's new submission")
         else:
-            yield year.t(
-                "Sau khi ký, việc gửi báo cáo của Cụm được coi là đã xong. Chỉ ký nếu tệp tờ trình có kèm báo cáo tổng kết, hoặc báo cáo đã được gửi riêng.",
-                "Once you sign, the cluster's report counts as sent. Sign only if the submission's file includes that report, or if it was sent separately.",
+            text = year.t(
+                "Sau khi ký, việc gửi báo cáo của Cụm được coi là đã xong.",
+                "Once you sign, the cluster's report counts as sent.",
             )
+            answer = year.t(
+                "Tệp tờ trình có kèm báo cáo tổng kết, hoặc báo cáo đã được gửi riêng",
+                "The submission's file includes that report, or it was sent separately",
+            )
+        yield Question(text, answer)
 
     def facts(self) -> Iterator[Fact | Fault]:
         file, day = self.file, self.day

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.rendering.fragments import separated
+from services.portal.core.signing.findings import Question
 from services.portal.core.signing.salary_warnings import salary_requests
 from services.portal.core.workspace.cells import (
     Cell,
@@ -142,7 +143,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         "submission",
         submission.facts,
         lambda: [_submission_table(year, submission, minutes_cells)],
-        partial(submission.warnings, year),
+        partial(submission.questions, year),
     )
     units = dict.fromkeys((*state.proposals, *state.units_with_dossier))
     dossiers = {unit: Dossier(year, state, unit, submission) for unit in units}
@@ -158,8 +159,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     )
 
 
-def _overtaken_proposals(year: YearEditor) -> Iterator[str]:
-    """Warn of each unit that keeps its proposal although the draft ranks it below a unit without that title."""
+def _overtaken_proposals(year: YearEditor) -> Iterator[Question]:
+    """Ask about each unit that keeps its proposal although the draft ranks it below a unit without that title."""
     before, after = _state(year.unedited), _state(year)
     old, new, name = before.last_ranks, after.last_ranks, year.formatter.name
     for unit in sorted(
@@ -174,10 +175,11 @@ def _overtaken_proposals(year: YearEditor) -> Iterator[str]:
                 and (unit, code) in after.current_proposals()
             ):
                 title = _title_name(year, code)
-                yield year.t(
+                text = year.t(
                     f"{name(unit)} nay xếp hạng {new[unit]}, sau {others}, nhưng vẫn được đề nghị “{title}”. Muốn bình xét lại, cơ quan chủ trì phải hủy kết quả cũ.",
                     f"{name(unit)} now has rank {new[unit]}, below {others}, but is still proposed for “{title}”. To decide again, the authority must annul that result.",
                 )
+                yield Question(text)
 
 
 def _submission_table(year: YearEditor, submission: Submission, minutes: list[Cell]) -> Table:

@@ -206,6 +206,10 @@ class Session:
                     recorded_item=old,
                     suggested=suggested,
                     default="" if lock or (old and unit not in recorded) else options["absent"],
+                    assumption=t(
+                        "Tôi đã đối chiếu với danh sách điểm danh",
+                        "I have compared this with the attendance list",
+                    ),
                     options=options,
                 )
             else:

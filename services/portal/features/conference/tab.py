@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from urllib.parse import urlencode
 
 from services.ballots import queries as ballots
+from services.portal.core.signing.findings import Information
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, number_cell
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Link, Part, Tab
@@ -100,7 +101,7 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         lambda: [_general_table(year, session, approved), _attendance_table(year, session)],
         lambda: _notes(year, session, approved),
     )
-    yield Part("held votes", votes.held_facts, notes=lambda: votes.warnings(year))
+    yield Part("held votes", votes.held_facts, notes=lambda: votes.annulments(year))
     if approval:
         facts = partial(approval.facts, has_title_votes=votes.has_title_votes)
         yield Part(f"approval {approval.ranking}", facts)
@@ -281,10 +282,11 @@ def _notes(year: YearEditor, session: Session, approved: Cell | None) -> Iterato
         return
     is_replaced = recorded.ranking is not None and recorded.ranking.version != state.ranking.version
     if is_replaced and recorded.approved_ranking_version is not None and not approved.value:
-        yield t(
+        text = t(
             "Hội nghị đã thông qua bảng xếp hạng cũ; bảng mới cần được thông qua lại.",
             "The conference approved the old ranking; the new one needs its approval.",
         )
+        yield Information(text)
     if not (approved.is_changed and approved.value):
         return
     ranks, current = state.ranking.ranks, state.current_proposals()

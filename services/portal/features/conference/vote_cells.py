@@ -179,6 +179,7 @@ class Count:
             t("Số phiếu thu về", "Slips returned"),
             data.returned if data and data.returned != data.issued else None,
             default=str(details["issued"].value or ""),
+            assumption=t("Mọi phiếu phát ra đều đã thu về", "Every slip that was issued came back"),
         )
         for why in get_args(b.InvalidReason):
             label = f"{t('Phiếu không hợp lệ', 'Invalid slips')}: {year.formatter.inline_label('invalid', why)}"

@@ -6,6 +6,7 @@ from functools import partial
 from itertools import takewhile
 from typing import TYPE_CHECKING, Final, get_args
 
+from services.portal.core.signing.findings import Information
 from services.portal.core.workspace.facts import Fault
 from services.portal.core.workspace.tabs import Part
 from services.portal.features.conference.vote_cells import Consent, Count, Tie
@@ -85,14 +86,15 @@ class Votes:
         for consent in self._consents:
             yield from consent.held_facts()
 
-    def warnings(self, year: YearEditor) -> Iterator[str]:
+    def annulments(self, year: YearEditor) -> Iterator[Information]:
         changed = (held.steps[len(held.standing) :][:1] for held in self._held)
         titles = [step.title for steps in changed for step, _ in steps]
         for title in (*titles, *(one.title for one in self._consents if one.is_changed)):
-            yield year.t(
+            text = year.t(
                 f"{title}: kết quả đã ghi sẽ bị hủy và được ghi lại theo các ô đã sửa.",
                 f"{title}: the recorded result is annulled, and entered again from the corrected cells.",
             )
+            yield Information(text)
 
     def parts(self, year: YearEditor) -> Iterator[Part]:
         """Yield the parts of the titles, and then those of next year's offices."""

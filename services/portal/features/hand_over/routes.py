@@ -84,7 +84,7 @@ class _HandOverPages(DeskPages):
                     script="hand_over_review",
                     cycle=cycle,
                     form=plan,
-                    signing_warnings=plan.planner.warnings,
+                    own_findings=plan.planner.findings,
                 )
             response = self.render_page(
                 "hand_over.html",

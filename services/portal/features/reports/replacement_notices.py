@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.desk.submissions import submissions_at_positions
 from services.portal.core.rendering.elements import link
 from services.portal.core.rendering.fragments import element, join, separated
+from services.portal.core.signing.findings import Question
+from services.portal.core.signing.report_checks import closed_cycles
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.reports.replacements import (
     doubtful_replacements,
@@ -20,7 +22,7 @@ from thidua.contracts import units as u
 from thidua.deciding._points import sum_for_unit
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping, Sequence
 
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.submissions import Submission
@@ -65,6 +67,15 @@ def replacement_notices(
         withdrawal = versions.get(removal.withdrawal)
         if removed and withdrawal and unit in {None, removed.entry.unit}:
             yield _withdrawal_notice(request, removal, removed, withdrawal)
+
+
+def replacement_questions(
+    request: DeskRequest, live: LiveLedger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask about each of those notices before scoring is closed, after which no unit can act on it."""
+    answer = request.formatter.t("Vẫn chốt chấm điểm", "Close scoring nevertheless")
+    for cycle in closed_cycles(envelopes):
+        yield from (Question(text, answer) for text in replacement_notices(request, live, cycle))
 
 
 def _withdrawal_notice(

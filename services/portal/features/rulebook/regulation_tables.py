@@ -9,6 +9,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple, get_args
 
 from services.portal.core.field_names import dumped_field
+from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.cells import (
     Cell,
     Heading,
@@ -164,8 +165,8 @@ def regulation_parts(year: YearEditor, basis: Basis, template: str | None) -> It
     yield Part("quotas and extensions", cells.facts_of_this_cluster)
 
 
-def _early_deadlines(year: YearEditor, cells: _RegulationCells) -> Iterator[str]:
-    """Warn of the deadlines that the draft puts before the year's first day."""
+def _early_deadlines(year: YearEditor, cells: _RegulationCells) -> Iterator[Question]:
+    """Ask about the deadlines that the draft puts before the year's first day."""
     first = year.date_range[0]
     is_moved = first != year.unedited.date_range[0]
     early = "; ".join(
@@ -176,10 +177,11 @@ def _early_deadlines(year: YearEditor, cells: _RegulationCells) -> Iterator[str]
     )
     if early:
         begins = format_value("day", first)
-        yield year.t(
+        text = year.t(
             f"Năm thi đua bắt đầu ngày {begins}, nhưng các hạn sau lại trước ngày đó: {early}. Hãy kiểm tra bảng Thời hạn ở thẻ Quy chế.",
             f"The year begins on {begins}, but these deadlines are earlier: {early}. Check the deadlines on the Rules tab.",
         )
+        yield Question(text, year.t("Các hạn này đúng", "These deadlines are right"))
 
 
 def _deadline_name(year: YearEditor, name: str) -> str:

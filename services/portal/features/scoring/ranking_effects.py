@@ -5,6 +5,8 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING
 
+from services.portal.core.signing.exemption_checks import exemption_sentence
+from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.cells import (
     Cell,
     Heading,
@@ -13,7 +15,6 @@ from services.portal.core.workspace.cells import (
     format_value,
     number_cell,
 )
-from services.portal.features.scoring.exemptions import exemption_sentence
 from services.units import queries as units
 from thidua.contracts import units as u
 from thidua.deciding._steps import step_key
@@ -24,8 +25,8 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
 
 
-def ranking_effects(year: YearEditor) -> Iterator[Table | str]:
-    """Yield the ranking before and after, and a warning about each unranked member, if the draft closes scoring."""
+def ranking_effects(year: YearEditor) -> Iterator[Table | Question]:
+    """Yield the ranking before and after, and a question about each unranked member, if the draft closes scoring."""
     t, name = year.t, year.formatter.name
     ledgers = year.request.ledger, year.ledger
     before, after = (units.published_ranking(ledger.units, year.cycle) for ledger in ledgers)
@@ -40,7 +41,7 @@ def ranking_effects(year: YearEditor) -> Iterator[Table | str]:
         yield Table(t("Bảng xếp hạng", "The ranking"), [], note=note)
         return
     if after:
-        yield from _unranked_warnings(year, after)
+        yield from _unranked_questions(year, after)
     old = (
         {line.unit: f"{line.rank} ({format_value('number', line.total)})" for line in before.rows}
         if before
@@ -89,12 +90,14 @@ def ranking_effects(year: YearEditor) -> Iterator[Table | str]:
     )
 
 
-def _unranked_warnings(year: YearEditor, ranking: u.RankingConsolidatedV3) -> Iterator[str]:
+def _unranked_questions(year: YearEditor, ranking: u.RankingConsolidatedV3) -> Iterator[Question]:
     formatter = year.formatter
     heading = year.t("Không xếp hạng", "Not ranked")
     for unit, reason in ranking.left_out_reasons.items():
         remedy = formatter.label("remedy if left out", reason)
-        yield f"{heading}: {formatter.name(unit)} ({formatter.label('left out', reason)}). {remedy}"
+        yield Question(
+            f"{heading}: {formatter.name(unit)} ({formatter.label('left out', reason)}). {remedy}"
+        )
 
 
 def class_effects(year: YearEditor) -> Iterator[Table]:

@@ -13,7 +13,8 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, require_version
-from services.portal.features.scoring.exemptions import exemption_sentence, exemptions_of_ranking
+from services.portal.core.signing.exemption_checks import exemption_sentence
+from services.portal.features.scoring.exemptions import exemptions_of_ranking
 from services.portal.features.scoring.ranking_chart import ranking_chart
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.log.timeline import recorded_facts

@@ -8,6 +8,7 @@ from statistics import mode
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
+from services.portal.core.signing.findings import Information
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields
 from services.portal.core.workspace.editor import AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact, Fault
@@ -197,7 +198,7 @@ def _notes(year: YearEditor, columns: list[ScoreColumn]) -> Iterator[Note]:
     # Only the unit can change a sheet that it signed.
     for cell, message in (fault for column in columns for fault in column.sheet.misfits()):
         if cell.lock_reason and year.frame.rulebook != year.unedited.frame.rulebook:
-            yield f"{year.locked_warning(cell)} {year.t(*message[:2])}"
+            yield Information(f"{year.locked_warning(cell)} {year.t(*message[:2])}")
 
 
 def _evidence_table(

@@ -34,7 +34,6 @@ from services.portal.core.signing.batches import (
     tasks_that_would_be_accepted,
 )
 from services.portal.features.registry.pickers import registry_search_urls
-from services.portal.features.task_forms.signing_warnings import first_year_warnings
 from thidua.clock import format_instant
 from thidua.contracts.units import CycleOpened
 from thidua.words.fields import FieldWords
@@ -132,9 +131,6 @@ class _BatchPages(DeskPages):
                 title=title,
                 back=f"cung-luc/{name}",
                 typed=typed,
-                signing_warnings=list(
-                    first_year_warnings(context, (one.envelope for one in plan.events))
-                ),
             )
 
     def _render_form(

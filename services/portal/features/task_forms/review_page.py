@@ -7,8 +7,6 @@ from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING, Final
 
-from fastapi import Response
-
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.form_validation import (
     CORRECTION,
@@ -31,35 +29,33 @@ from services.portal.core.desk.tasks import (
 from services.portal.core.forms.draft_changes import changed_fields
 from services.portal.core.forms.field_specs import FieldSpec, field_specs
 from services.portal.core.forms.form_parsing import (
+    PENDING_FILE_PREFIX,
     FormInput,
     file_names,
+    files_awaiting_upload,
     to_form_input,
 )
 from services.portal.core.forms.forms import FormBuilder, iter_field_labels, selected_options
 from services.portal.core.forms.personal_data import find_personal_data
 from services.portal.core.forms.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
-from services.portal.core.signing.class_warnings import class_warnings
+from services.portal.core.signing.findings import Question
+from services.portal.core.signing.refused_review import render_refused_review
+from services.portal.core.signing.review_checks import review_findings
 from services.portal.core.signing.rule_changes import changes_since_last_year
-from services.portal.core.signing.salary_warnings import salary_warnings
-from services.portal.core.signing.timing_warnings import timing_warnings
 from services.portal.features.home.cycle_view import CycleView
 from services.portal.features.reports.late_penalties import late_penalties
-from services.portal.features.reports.review_warnings import report_warnings
+from services.portal.features.reports.replacement_notices import replacement_questions
 from services.portal.features.scoring.closing_preview import last_ranking
-from services.portal.features.scoring.exemptions import exemption_warnings
 from services.portal.features.scoring.protests import (
     score_sheet_total,
 )
 from services.portal.features.task_forms.answers import submissions_that_task_responds_to
-from services.portal.features.task_forms.signing_warnings import (
-    first_year_warnings,
-    signing_warnings,
-)
 from services.portal.features.task_forms.task_context import (
     back_links,
     cluster_terminology_context,
     correction_help_context,
 )
+from services.portal.features.year.unfinished_work import closing_questions
 from thidua.clock import format_instant, start_of_local_day
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import identifying_fields
@@ -69,7 +65,10 @@ from thidua.words.events import event_name
 from thidua.words.fields import FieldWords
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
     from datetime import datetime
+
+    from fastapi import Response
 
     from services.portal.core.desk.form_validation import FormResult
 
@@ -140,6 +139,21 @@ def render_review(
     envelope = event.envelope()
     if desk_request.ledger.is_sandbox:
         envelope["time"] = format_instant(at)
+    own = (
+        *_missing_files(desk_request, typed, dict(iter_field_labels(fields))),
+        *replacement_questions(desk_request, pages.live, [envelope]),
+        *closing_questions(desk_request, [envelope]),
+    )
+    findings = review_findings(desk_request, tried.ledger, [envelope], own)
+    if findings.obstacles:
+        return render_refused_review(
+            pages,
+            desk_request,
+            findings,
+            title=task_title(task, names),
+            back=task.name,
+            typed=typed,
+        )
     return pages.render_page(
         "review.html",
         f"{ROOT}/{desk_request.code}/{task.name}",
@@ -169,20 +183,8 @@ def render_review(
             (item, task_title(item, desk_request.display_names(item)))
             for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
         ],
-        untimely=timing_warnings(desk_request, tried.ledger, [envelope]),
+        findings=findings,
         rule_changes=changes_since_last_year(desk_request, tried.ledger, [envelope]),
-        doubts=[
-            *first_year_warnings(desk_request, [event.envelope()]),
-            *exemption_warnings(
-                desk_request.formatter, desk_request.ledger, tried.ledger, event.subject
-            ),
-            *class_warnings(desk_request, tried.ledger, [envelope]),
-            *salary_warnings(desk_request, tried.ledger, [envelope]),
-            *report_warnings(desk_request, pages.live, tried.ledger, [envelope]),
-            *signing_warnings(
-                event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
-            ),
-        ],
         total=score_sheet_total(
             event.data,
             desk_request.ledger.frame(event.subject).rulebook
@@ -195,6 +197,20 @@ def render_review(
         **correction_help_context(desk_request, task),
         **cluster_terminology_context(task),
     )
+
+
+def _missing_files(
+    request: DeskRequest, typed: FormInput, labels: Mapping[str, str]
+) -> Iterator[Question]:
+    """Ask about each file that was chosen for a field, but has not been stored."""
+    t = request.formatter.t
+    for name in typed:
+        field = name.removeprefix(PENDING_FILE_PREFIX)
+        if field != name and (files := "; ".join(files_awaiting_upload(typed, field))):
+            text = f"{labels.get(field, '')} – {t('còn thiếu tệp', 'a file is still missing')}: {files}"
+            yield Question(
+                text.removeprefix(" – "), t("Ký mà không kèm tệp này", "Sign without it")
+            )
 
 
 def _review_field_specs(task: Task) -> tuple[FieldSpec, ...]:

@@ -17,7 +17,6 @@ from services.portal.features.dossiers.dossiers import SECTION_BY_EVENT
 from services.portal.features.secret_ballots.secret_drafts import (
     ELECTION_DRAFTED,
 )
-from services.portal.features.year.unfinished_work import unfinished_work
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import upcast
 from thidua.contracts._subject import parse_subject
@@ -29,11 +28,7 @@ from thidua.words.mending import mending
 
 
 def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, Any]:
-    """
-    Return the template variables that explain how the task's event can later be corrected or withdrawn.
-
-    If the event closes a year, they also list the work that is still unfinished.
-    """
+    """Return the template variables that explain how the task's event can later be corrected or withdrawn."""
     data = task.original.data if task.original else upcast(task.offer.data)
     remedy = REMEDIES.get(type(data))
     note = mending(task.event_name, english=desk_request.formatter.english)
@@ -58,7 +53,6 @@ def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, 
         and supports_corrections(desk_request.ledger, type(data)),
         "original": task.original
         and find_timeline_entry(desk_request.read, position=task.original.position),
-        "unfinished": unfinished_work(desk_request, task),
     }
 
 

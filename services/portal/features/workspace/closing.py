@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from services.portal.core.signing.findings import Information
 from services.portal.core.workspace.cells import fields
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact
@@ -22,16 +23,16 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         return
     label = t("Năm thi đua đã kết thúc", "The year is closed")
     cell = year.action_cell("nam/ket-thuc", label, AUTHORITY, old, checkbox_label=label)
-    warning = t(
+    text = t(
         "Năm thi đua đã kết thúc: sổ sẽ mở lại để sửa rồi kết thúc lại.",
         "The year is closed. It is reopened for this change and closed again.",
     )
-    warnings = [warning] if old and cell.value and not year.frame.closed else []
+    notes = [Information(text)] if old and cell.value and not year.frame.closed else []
     yield Part(
         "end",
         lambda: [Fact([cell], u.CycleClosed, AUTHORITY, {}, old)] if cell.value else [],
         lambda: [fields(t("Kết thúc năm", "End of the year"), cell)],
-        lambda: warnings,
+        lambda: notes,
         order=1,
     )
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
+from services.portal.core.signing.findings import Information, Question
 from services.reporting.outdated_marks import FiledPaper
 from services.reporting.projected_entry import planned_entry
 from services.units import queries as units
@@ -48,10 +49,12 @@ def warn_of_outdated_results(planner: Planner) -> None:
             )
             name = f"{formatter.label('outdated result', result.kind)}: {what}"
             by_cause.setdefault(result.cause, []).append(name)
-    planner.warnings += (
-        f"{words[:1].upper()}{words[1:]}. "
-        f"{year.t('Sẽ được đánh dấu cần xem lại', 'These will be marked as outdated')}: "
-        f"{'; '.join(sorted(names))}."
+    planner.findings += (
+        Information(
+            f"{words[:1].upper()}{words[1:]}. "
+            f"{year.t('Sẽ được đánh dấu cần xem lại', 'These will be marked as outdated')}: "
+            f"{'; '.join(sorted(names))}."
+        )
         for cause, names in sorted(by_cause.items())
         for words in [formatter.label("outdated cause", cause)]
     )
@@ -68,8 +71,10 @@ def warn_of_outdated_papers(planner: Planner) -> None:
         for position, event in enumerate(planner.batch.simulated, first)
     ]
     words = year.t("sẽ được đánh dấu cần xem lại", "will be marked as outdated")
-    planner.warnings += (
-        f"{year.formatter.label('outdated result', paper.kind)} {words}. {paper.summary}."
+    planner.findings += (
+        Information(
+            f"{year.formatter.label('outdated result', paper.kind)} {words}. {paper.summary}."
+        )
         for paper in read.papers.outdated_by(read, year.cycle, planned)
     )
     # No file is read, so one that is attached in the same draft counts as having its changes.
@@ -79,8 +84,12 @@ def warn_of_outdated_papers(planner: Planner) -> None:
     )
     if attached := list(_attached_papers(planner, first)):
         earlier = planned[: attached[0].position - first]
-        planner.warnings += (
-            f"{year.formatter.label('outdated result', paper.kind)}: {check}. {paper.summary}."
+        answer = year.t("Tệp đã có các thay đổi này", "The file includes these changes")
+        planner.findings += (
+            Question(
+                f"{year.formatter.label('outdated result', paper.kind)}: {check}. {paper.summary}.",
+                answer,
+            )
             for paper in read.papers.changed_before_filing(read, year.cycle, attached, earlier)
         )
 

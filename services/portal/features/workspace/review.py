@@ -10,15 +10,15 @@ from fastapi.responses import JSONResponse
 
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
-from services.portal.core.signing.timing_warnings import timing_warnings
-from services.portal.core.workspace.assumed_dates import lateness_warnings
+from services.portal.core.signing.findings import Finding, Information
+from services.portal.core.signing.review_checks import review_findings
 from services.portal.core.workspace.cells import Table
 from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
 from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY
 from services.portal.core.workspace.tabs import Link
-from services.portal.features.reports.review_warnings import report_warnings
-from services.portal.features.scoring.exemptions import exemption_warnings
+from services.portal.features.reports.replacement_notices import replacement_questions
 from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
+from services.portal.features.year.unfinished_work import closing_questions
 from services.reporting.filed_papers import list_filed_papers
 
 if TYPE_CHECKING:
@@ -30,15 +30,30 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.tabs import PlannedYear
 
 
+class _Assumption(NamedTuple):
+    """Values of one *tab* that nobody entered, and that one tick confirms. *copies* are taken from other cells."""
+
+    tab: str
+    statement: str
+    values: list[tuple[Cell, str]]
+    copies: list[tuple[Cell, str]]
+
+
+def _assumptions(year: YearEditor, pairs: list[tuple[Cell, str]]) -> list[_Assumption]:
+    groups: dict[tuple[str, str], _Assumption] = {}
+    for cell, text in pairs:
+        key = (year.tab_of[cell.key], cell.assumption)
+        group = groups.setdefault(key, _Assumption(*key, [], []))
+        (group.copies if cell.is_copy else group.values).append((cell, text))
+    return [*groups.values()]
+
+
 class _Review:
     """What the review says besides the changed cells. ``consequences`` are the label and the two texts of each value that changes along."""
 
     def __init__(self, planned: PlannedYear) -> None:
         year, notes = planned.year, planned.notes()
-        notes += exemption_warnings(year.formatter, year.request.ledger, year.ledger, year.cycle)
         envelopes = [event.envelope for event in planned.planner.batch.events]
-        notes += report_warnings(year.request, year.live, year.ledger, envelopes)
-        self.untimely = timing_warnings(year.request, year.ledger, envelopes)
         moved = [cell for cell in year.cells.values() if cell.changes_with_source]
         self.consequences = [
             *(
@@ -48,16 +63,16 @@ class _Review:
             ),
             *((c.label, c.display(c.recorded_text), "") for c in planned.planner.removed),
         ]
-        assumed = planned.planner.assumptions
-        notes += lateness_warnings(year, (cell for cell, _ in assumed))
-        self.assumed = _by_tab(year, [pair for pair in assumed if not pair[0].is_copy])
-        self.copied = [pair for pair in assumed if pair[0].is_copy]
+        self.assumptions = _assumptions(year, planned.planner.assumptions)
         self.effects = [note for note in notes if isinstance(note, Table)]
         self.results = [note for note in notes if isinstance(note, Link)]
-        kept = (year.locked_warning(cell) for cell in moved if cell.lock_reason)
-        self.warnings = [
-            *dict.fromkeys((*(note for note in notes if isinstance(note, str)), *kept))
+        self.own_findings = [
+            *(note for note in notes if isinstance(note, Finding)),
+            *(Information(year.locked_warning(cell)) for cell in moved if cell.lock_reason),
+            *replacement_questions(year.request, year.live, envelopes),
+            *closing_questions(year.request, envelopes),
         ]
+        self.findings = review_findings(year.request, year.ledger, envelopes, self.own_findings)
 
 
 def _by_tab(year: YearEditor, pairs: list[tuple[Cell, str]]) -> dict[str, list[tuple[Cell, str]]]:
@@ -73,7 +88,7 @@ def render_review(
     """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
     year, planner, _ = planned
     request, path = year.request, f"nam/{year.cycle}"
-    entered = [cell for cell in planner.changed if cell.key in year.draft]
+    entered = [cell for cell in planner.changed if cell.key in year.draft or not cell.is_assumed]
     entered += [cell for cell in year.cells.values() if cell.declined_text]
     changes = _by_tab(year, [(cell, cell.display(cell.text)) for cell in entered])
     context: dict[str, Any] = {
@@ -112,6 +127,7 @@ def render_review(
         script="year_review",
         fingerprint=_fingerprint(planned, review),
         review=review,
+        own_findings=review.own_findings,
         task={"source": request.source, "name": path},
         **context,
     )
@@ -120,7 +136,6 @@ def render_review(
 class ShortReview(NamedTuple):
     """What a task's page says above its button. Without a *fingerprint*, the button leads to the full review."""
 
-    assumed: list[tuple[Cell, str]]
     fingerprint: str
 
 
@@ -128,23 +143,22 @@ def short_review(planned: PlannedYear, tables: list[Table]) -> ShortReview:
     """Return the review of a task's page, which can sign only a draft that its *tables* show in full."""
     year, planner, _ = planned
     shown = {cell.key for table in tables for row in table.rows for cell in row.cells}
-    assumed = [(cell, text) for cell, text in planner.assumptions if cell.key not in shown]
     if not planner.batch.events or _is_blocked(planned) or planner.questions or year.is_resuming:
-        return ShortReview(assumed, "")
+        return ShortReview("")
     review = _Review(planned)
     needs_review = (
         review.consequences
         or review.effects
-        or review.warnings
-        or review.untimely
+        or review.findings.texts
         or any(cell.key not in shown for cell in year.changed_cells)
+        or any(cell.key not in shown for cell, _ in planner.assumptions)
         or any(
             [*find_personal_data_in_text(cell.text)]
             for cell in year.changed_cells
             if cell.kind in {"line", "text"}
         )
     )
-    return ShortReview(assumed, "" if needs_review else _fingerprint(planned, review))
+    return ShortReview("" if needs_review else _fingerprint(planned, review))
 
 
 def events_to_sign(planned: PlannedYear) -> JSONResponse:
@@ -155,11 +169,13 @@ def events_to_sign(planned: PlannedYear) -> JSONResponse:
     same values or their effect in the meantime. It stores ``draft`` first, so that it can resume.
     """
     planner = planned.planner
-    is_ready = not _is_blocked(planned) and not any(
+    review = _Review(planned)
+    is_answered = not any(
         cell.value is None or planned.year.error_of(cell) for cell in planner.questions.values()
     )
+    is_ready = is_answered and not (_is_blocked(planned) or review.findings.obstacles)
     answer = {
-        "fingerprint": _fingerprint(planned, _Review(planned)),
+        "fingerprint": _fingerprint(planned, review),
         "events": envelopes_for_browser(planner.batch) if is_ready else None,
         "draft": format_draft(planner.resumable_draft),
     }
@@ -184,8 +200,7 @@ def _fingerprint(planned: PlannedYear, review: _Review) -> str:
         [[cell.text for cell in row.cells] for table in review.effects for row in table.rows],
         [(cell.key, text) for cell, text in planner.assumptions],
         review.consequences,
-        review.warnings,
-        review.untimely,
+        review.findings.texts,
         is_ticked(year, FILED_RIGHT_KEY),
         [
             [*find_personal_data_in_text(cell.text)]

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
+from services.portal.core.rendering.fragments import element, join
+from services.portal.core.signing.findings import Question
 from services.portal.features.year.step_tasks import STEP_EVENTS, task_for_step
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.year.board import read_progress_board
@@ -14,19 +16,34 @@ from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import CycleClosed
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
     from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.desk.tasks import Task
 
 
-def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str]] | None:
-    """
-    Return the titles of the steps that the authority, the cluster and each unit have not finished in the year that a task closes.
+def closing_questions(
+    request: DeskRequest, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask before a year with unfinished work is closed. With other events, the recorded work would be out of date."""
+    if [one["type"] for one in envelopes] != [CycleClosed.TYPE] or envelopes[0].get("correction"):
+        return
+    words = request.formatter
+    work = unfinished_work(request, envelopes[0]["subject"])
+    lines = [
+        element("li", element("strong", words.name(code)), f": {'; '.join(titles)}.")
+        for code, titles in work.items()
+    ]
+    if lines:
+        lead = words.t(
+            "Năm thi đua còn việc chưa xong. Kết thúc năm thì các việc dưới đây không làm tiếp được, trừ khi cơ quan chủ trì mở lại năm.",
+            "The year has unfinished work. Closing the year stops this work, unless the authority reopens the year.",
+        )
+        answer = words.t("Vẫn kết thúc năm", "Close the year nevertheless")
+        yield Question(join(lead, element("ul", lines)), answer)
 
-    Return ``None`` for a task that does not close a year.
-    """
-    if not isinstance(task.offer.data, CycleClosed):
-        return None
-    cycle, names = task.offer.subject, desk_request.display_names(task)
+
+def unfinished_work(desk_request: DeskRequest, cycle: str) -> dict[str, list[str]]:
+    """Return the titles of the steps that the authority, the cluster and each unit have not finished in a year."""
     subject = parse_subject(cycle)
     progress, word = read_progress_board(desk_request.read, cycle), desk_request.formatter.label
     reached = {item.milestone for item in list_milestones(desk_request.read, cycle)}
@@ -48,9 +65,9 @@ def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str
         )
         of_year = [item for item in available if item.offer.subject == cycle]
         titles = [
-            task_title(item, names)
+            task_title(item, desk_request.display_names(item))
             for item in of_year
-            if item.offer.is_required and item.event_name != task.event_name
+            if item.offer.is_required and item.event_name != CycleClosed.word()
         ]
         titles += (
             word("step", cell.step)

@@ -1,4 +1,4 @@
-"""Whichever way leads to it, the review of an event that comes before its time begins with a warning."""
+"""Whichever way leads to it, the review of an event that comes before its time asks a question."""
 
 from datetime import UTC, datetime
 from typing import get_args
@@ -41,11 +41,10 @@ async def authority(unopened):
 
 
 def lead(response):
-    """Return the warnings that stand before everything else in a review."""
+    """Return the questions that a review asks before its events can be signed."""
     page = html.fromstring(response.text)
     assert page.xpath("//*[@id='review']"), [words(one) for one in page.find_class("fault")]
-    first = "not(preceding::table or preceding::*[@id='review' or @id='assumed'])"
-    return " ".join(map(words, page.xpath(f"//*[@id='untimely'][{first}]")))
+    return " ".join(map(words, page.xpath("//div[label/input[@data-question][not(@checked)]]")))
 
 
 async def page_of(office, path=""):
@@ -122,7 +121,7 @@ async def test_every_way_to_an_early_conference_warns(authority, kind):
     for office in (chair, authority.unit("BB")):
         answer = await through_hall(office, place="Hội trường", chair_absent="Đi công tác")
         assert kind.TYPE in [event["type"] for event in answer["events"]]
-        assert SEASON in answer["review"]["warnings"][0]
+        assert SEASON in answer["review"]["questions"][0][0]
 
 
 async def test_nothing_leads_to_an_early_conference_or_prefills_it(authority):
@@ -136,7 +135,7 @@ async def test_nothing_leads_to_an_early_conference_or_prefills_it(authority):
     events, _ = await authority.plan(CONVENED | {"hoi-nghi/ngay": day("3/1", NEW_YEAR)}, THIS_YEAR)
     assert b.ConferenceOpened.TYPE not in [event["type"] for event in events]
 
-    assert set(await through_hall(chair, CYCLE)) == {"events"}
+    assert SEASON not in str((await through_hall(chair, CYCLE, place="Hội trường"))["review"])
     with time_machine.travel(datetime(NEW_YEAR, 10, 1, 3, tzinfo=UTC).timestamp()):
         assert (await page_of(chair, f"/nam/{THIS_YEAR}")).xpath(to_hall)
-        assert set(await through_hall(chair)) == {"events"}
+        assert SEASON not in str((await through_hall(chair, place="Hội trường"))["review"])

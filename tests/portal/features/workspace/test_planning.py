@@ -53,6 +53,7 @@ async def ranked(office):
 
 async def test_one_signature_takes_a_past_year_from_nothing_to_its_ranking(office):
     draft = RANKED | scores("tu-cham", AA=(60, 40)) | {"cum-cham/DD/thuong-nhap-thay": "15,5"}
+    draft["ngay-tu-cham/AA"] = day("14/11")
     review = text_of((await office.post("", draft)).text)
     assert "Đơn vị DD 70 15,5 0 85,5 3" in review
 
@@ -130,9 +131,11 @@ async def test_an_earlier_deadline_applies_despite_a_cancelled_extension_or_the_
 
 
 async def test_a_self_assessment_has_its_own_date_which_can_be_corrected(office):
-    await office.sign(
-        RANKED | scores("tu-cham", AA=(60, 40), BB=(60, 40)) | {"ngay-tu-cham/AA": day("14/11")}
+    draft = RANKED | scores("tu-cham", AA=(60, 40), BB=(60, 40)) | {"ngay-tu-cham/AA": day("14/11")}
+    assert "Đơn vị BB: ngày nhận bảng tự chấm : Hãy ghi ngày thực tế" in await office.obstacles(
+        draft
     )
+    await office.sign(draft | {"ngay-tu-cham/BB": day("20/11")})
     await office.sign({"ngay-tu-cham/BB": day("12/11")})
     values = await office.values("diem")
     assert (values["ngay-tu-cham/AA"], values["ngay-tu-cham/BB"]) == (day("14/11"), day("12/11"))

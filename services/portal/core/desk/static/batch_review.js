@@ -5,7 +5,7 @@ import { BatchSender } from "./batch_sending.js";
 import { dropDraft } from "./drafts.js";
 import { tellKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
-import { linkRefusal, questionLeft, sentences } from "./problems.js";
+import { askOpenQuestion, linkRefusal, sentences } from "./problems.js";
 
 const english = document.documentElement.lang === "en";
 const t = (vietnamese, inEnglish) => (english ? inEnglish : vietnamese);
@@ -36,7 +36,7 @@ function obstacle(key) {
   if (key === null) return t("Hãy đăng nhập trước.", "Sign in first.");
   if (key.source !== source) return t("Anh chị đang đăng nhập cho cơ quan khác.", "You are signed in for another office.");
   if (key.use === "prepare") return t("Khóa của anh chị chỉ để soạn, không ký được.", "Your key can prepare drafts but not sign.");
-  return questionLeft();
+  return askOpenQuestion();
 }
 
 function showFailure(error) {
@@ -52,8 +52,9 @@ function showFailure(error) {
 async function signAll() {
   const key = await openStoredKey(root);
   if (isSending) return;
-  if (obstacle(key) !== null) {
-    report(obstacle(key), "wrong");
+  const reason = obstacle(key);
+  if (reason !== null) {
+    report(reason, "wrong");
     return;
   }
   isSending = button.disabled = true;

@@ -19,10 +19,20 @@ export function linkRefusal(node, { problem }) {
   node.append(" ", Object.assign(document.createElement("a"), { href, textContent, target: "_blank" }));
 }
 
-/** Return the confirmation that must be answered before signing, or null. */
-export function questionLeft() {
-  const box = document.getElementById("nobodys");
-  return box === null || box.checked ? null : box.dataset.asks;
+/** Lead to the first question that is not ticked, and return the request to answer it. Return null if there is none. */
+export function askOpenQuestion(within = document) {
+  const box = within.querySelector("[data-question]:not(:checked)");
+  if (box === null) return null;
+  box.setCustomValidity(english ? "Tick this if it is right." : "Hãy đánh dấu ô này nếu đúng.");
+  // A page moves the focus to its message first.
+  setTimeout(() => {
+    box.reportValidity();
+    box.addEventListener("change", () => box.setCustomValidity(""), { once: true });
+  });
+  const statement = box.closest("label").textContent.trim();
+  return english
+    ? `Nothing was signed. Tick “${statement}” if that is right, or go back and change it.`
+    : `Chưa ký gì. Hãy đánh dấu ô “${statement}” nếu đúng, hoặc quay lại để sửa.`;
 }
 
 /** Format a timestamp in the page's language. */

@@ -6,7 +6,7 @@ import { attendHanding, isNewest } from "./handing.js";
 import { tellKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { tellPending } from "./pending.js";
-import { linkRefusal, momentOf, questionLeft, sentences } from "./problems.js";
+import { askOpenQuestion, linkRefusal, momentOf, sentences } from "./problems.js";
 import { signAndSend } from "./sending.js";
 import "./stored_files.js";
 import { leaves, writer } from "./values.js";
@@ -75,7 +75,8 @@ async function sign() {
   const key = await openStoredKey(root);
   if (key?.source !== source) return tell(closed, true);
   if (key.use === "prepare") return tell(prepares, true);
-  if (questionLeft() !== null) return tell(questionLeft(), true);
+  const question = askOpenQuestion();
+  if (question !== null) return tell(question, true);
   button.disabled = true;
   tell(signing);
   try {
@@ -106,7 +107,7 @@ function recorded(receipt) {
   dropSigned(event.id);
   const after = document.getElementById("after");
   document.querySelector("h1").textContent = done;
-  for (const part of document.querySelectorAll("#buttons, #tried, #handing, .key")) part.hidden = true;
+  for (const part of document.querySelectorAll("#buttons, #tried, #handing, .key, .unsigned")) part.hidden = true;
   outcome.className = "";
   outcome.replaceChildren(document.getElementById("confirmation").content.cloneNode(true));
   const link = document.getElementById("receipt");

@@ -1,4 +1,6 @@
-/** The dialog that names a count's winners, or gives a step's warnings, before it is signed. */
+/** The dialog that names a count's winners, or asks a step's questions, before it is signed. */
+
+import { askOpenQuestion } from "./problems.js";
 
 const dialog = document.getElementById("count-review");
 let onConfirmed = null;
@@ -10,13 +12,21 @@ function fill(id, lines) {
   list.hidden = items.length === 0;
 }
 
+function question([text, answer]) {
+  const node = document.getElementById("review-question").content.cloneNode(true);
+  node.querySelector("p").textContent = text;
+  if (answer) node.querySelector("span").textContent = answer;
+  return node;
+}
+
 /** Show a review, and call `confirmed` if the visitor chooses to sign. */
-export function showReview({ title, outcome, figures, warnings = [] }, confirmed) {
+export function showReview({ title, outcome, figures, information, questions }, confirmed) {
   onConfirmed = confirmed;
   dialog.querySelector("h2 span").textContent = title;
-  const kind = outcome.length > 0 ? "count" : "warning";
+  const kind = outcome.length > 0 ? "count" : "step";
   for (const part of dialog.querySelectorAll("[data-review]")) part.hidden = part.dataset.review !== kind;
-  fill("review-warnings", warnings);
+  fill("review-information", information);
+  document.getElementById("review-questions").replaceChildren(...questions.map(question));
   fill("review-outcome", outcome);
   fill("review-figures", figures);
   dialog.showModal();
@@ -25,7 +35,7 @@ export function showReview({ title, outcome, figures, warnings = [] }, confirmed
 document.getElementById("review-back").addEventListener("click", () => dialog.close());
 document.getElementById("review-sign").addEventListener("click", ({ detail }) => {
   // The second click of a double click that opened the dialog could land here.
-  if (detail > 1) return;
+  if (detail > 1 || askOpenQuestion(dialog) !== null) return;
   dialog.close();
   onConfirmed();
 });

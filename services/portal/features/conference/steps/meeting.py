@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.desk.task_seasons import early_conference_notice
+from services.portal.core.signing.findings import Question
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.step import Step
 from services.reporting.projections.scoring.ranking import find_ranking
@@ -79,8 +80,7 @@ def opening_step(screen: Screen, title: str) -> Step:
     facts = []
     early = early_conference_notice(screen.request, screen.request.ledger, screen.year.cycle)
     if screen.state.meeting is None:
-        usual = None if early else screen.name(screen.code)
-        place = screen.cell("place", "line", t("Địa điểm", "Place"), usual)
+        place = screen.cell("place", "line", t("Địa điểm", "Place"))
         fields.append(place)
         facts.append(
             screen.act(b.ConferenceConvened, place, conference=name, starts=now, place=place.value)
@@ -105,6 +105,7 @@ def opening_step(screen: Screen, title: str) -> Step:
         legend=t("Điểm danh", "Attendance"),
         button=t("Ký và khai mạc", "Sign and open"),
         facts=[*facts, attendance],
+        questions=_attendance_questions(screen, cells),
         early=early,
     )
 
@@ -126,6 +127,7 @@ def attendance_step(screen: Screen) -> Step:
         legend=t("Đơn vị", "Units"),
         button=t("Ký điểm danh", "Sign the attendance"),
         facts=[attendance],
+        questions=_attendance_questions(screen, cells),
         other_links=screen.links(screen.tasks(b.ConferenceAdjourned, conference=name)),
     )
 
@@ -159,6 +161,26 @@ def _attendance(screen: Screen) -> tuple[list[Cell], Fact]:
         cells[unit] = screen.cell(f"attends/{unit}", "choice", screen.name(unit), status, options)
     statuses = {unit: cell.text for unit, cell in cells.items()}
     return [*cells.values()], _attendance_fact(screen, statuses, *cells.values())
+
+
+def _attendance_questions(screen: Screen, cells: Sequence[Cell]) -> list[Question]:
+    """Ask about the units that are present only because the first roll suggests everybody."""
+    if screen.is_in_session and screen.conference.attending:
+        return []
+    suggested = [
+        unit
+        for unit, cell in zip(attendance_statuses(screen), cells, strict=True)
+        if cell.text == "present"
+    ]
+    if not suggested:
+        return []
+    text = f"{screen.t('Có mặt', 'Present')} ({len(suggested)}/{len(cells)}): {screen.names(suggested)}."
+    return [
+        Question(
+            text,
+            screen.t("Tôi đã điểm danh các đơn vị này", "I have called the roll of these units"),
+        )
+    ]
 
 
 def _attendance_fact(screen: Screen, statuses: Mapping[str, str], *cells: Cell) -> Fact:

@@ -41,7 +41,7 @@ def count_step(
     t = screen.t
     attending = len(screen.conference.attending & screen.state.voters)
     issued = screen.cell("issued", "whole", t("Số phiếu phát ra", "Slips issued"), attending)
-    returned = screen.cell("returned", "whole", t("Số phiếu thu về", "Slips returned"), attending)
+    returned = screen.cell("returned", "whole", t("Số phiếu thu về", "Slips returned"))
     spoiled = {}
     for reason in get_args(b.InvalidReason):
         label = f"{t('Không hợp lệ', 'Invalid')}: {screen.year.formatter.inline_label('invalid', reason)}"
@@ -70,12 +70,13 @@ def count_step(
         if counts or vote.previous:
             required.extend(row.values())
             marks[unit] = {"no": 0, **counts, "none": valid - sum(counts.values())}
-        if counts and sum(counts.values()) > valid:
+        if counts and returned.value is not None and sum(counts.values()) > valid:
             faults.append(Fault(row["yes"], _TOO_MANY))
     if not marks:
         faults.append(Fault(rows[units[0]][0], _NO_COUNT))
     chosen = sum(counts.get("yes", 0) for counts in marks.values())
-    if item.question.form == "choose" and chosen > valid * vote.places:
+    is_limited = item.question.form == "choose" and returned.value is not None
+    if is_limited and chosen > valid * vote.places:
         faults.append(Fault(required[-1], _too_many_choices(chosen, valid, vote.places)))
     name = screen.state.unused_name("phieu")
     recorded = screen.act(

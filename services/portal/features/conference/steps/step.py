@@ -6,12 +6,14 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from markupsafe import Markup
+
 from services.ballots import queries as ballots
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser
-from services.portal.core.signing.timing_warnings import timing_warnings
+from services.portal.core.signing.review_checks import review_findings
 from services.portal.core.workspace.cells import NO_OPTIONS
 from services.portal.core.workspace.editor import YearEditor
 from services.portal.core.workspace.facts import Fact
@@ -33,6 +35,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.task_seasons import EarlyNotice
     from services.portal.core.desk.tasks import Task
     from services.portal.core.ledger.ledger import LiveLedger
+    from services.portal.core.signing.findings import Question
     from services.portal.core.workspace.cells import Cell, Kind
     from services.portal.core.workspace.draft import Draft
     from services.portal.core.workspace.facts import Fault
@@ -94,6 +97,8 @@ class Step:
     facts: Sequence[Fact | Fault] = ()
     review: Callable[[], Review] | None = None
     """Builds, once the ``facts`` are planned, what the visitor has to confirm before they are signed."""
+    questions: Sequence[Question] = ()
+    """What the visitor has to confirm about the values that the step suggested."""
     early: EarlyNotice | None = None
     is_next_year: bool = False
     not_before: datetime | None = None
@@ -241,12 +246,22 @@ def plan_step(screen: Screen, step: Step | None) -> dict[str, Any]:
         planner.plan([], [fact._replace(cells=[shown]) if isinstance(fact, Fact) else fact])
         if error := _first_error(year):
             return error
-    answer: dict[str, Any] = {"events": envelopes_for_browser(planner.batch)}
-    if step.review:
-        answer["review"] = step.review()._asdict()
-    if warnings := timing_warnings(screen.request, year.ledger, answer["events"]):
-        answer.setdefault("review", Review(step.title, [], [])._asdict())["warnings"] = warnings
-    return answer
+    events = envelopes_for_browser(planner.batch)
+    findings = review_findings(screen.request, year.ledger, events, step.questions)
+    if findings.obstacles:
+        return {"error": " ".join(_plain_text(one.text) for one in findings.obstacles)}
+    if step.review is None and not findings.texts:
+        return {"events": events}
+    review = step.review() if step.review else Review(step.title, [], [])
+    said = {
+        "information": [_plain_text(one.text) for one in findings.information],
+        "questions": [[_plain_text(one.text), one.answer] for one in findings.questions],
+    }
+    return {"events": events, "review": review._asdict() | said}
+
+
+def _plain_text(text: str) -> str:
+    return text.striptags() if isinstance(text, Markup) else text
 
 
 def _first_error(year: YearEditor) -> dict[str, str] | None:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.features.reports.replacement_notices import replacement_notices
+from services.portal.core.signing.findings import Finding, Information, Question
 from services.reporting.projections.reports.report_queries import has_content, submitted_reports
 from services.units.queries import reporting
 from thidua.clock import local_day
@@ -14,31 +14,59 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from services.portal.core.desk.request_context import DeskRequest
-    from services.portal.core.ledger.ledger import Ledger, LiveLedger
+    from services.portal.core.ledger.ledger import Ledger
 
 
-def report_warnings(
-    request: DeskRequest, live: LiveLedger, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[str]:
-    """Yield the warnings for signing *envelopes*, which lead to the state *after*."""
-    sent = [one for one in envelopes if one["type"] == u.ReportSubmittedV3.TYPE]
-    for one in sent:
-        if not one.get("correction"):
-            yield from _replacement_effects(
-                request, after, one["subject"], one["data"]["unit"], one["data"]["kind"]
+_REPORT_TYPES: Final = frozenset({u.ReportSubmittedV3.TYPE, u.PeriodReportedV2.TYPE})
+
+
+def check_reports(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Finding]:
+    """Ask about a report without content, and about one that costs points by replacing an earlier one."""
+    t = request.formatter.t
+    for one in envelopes:
+        if one["type"] not in _REPORT_TYPES or one.get("correction"):
+            continue
+        data = one["data"]
+        if not has_content(data):
+            text = t(
+                "báo cáo không có phần tóm tắt, số liệu hay tệp nào.",
+                "the report has no summary, figure or file.",
             )
-    for cycle in sorted(
-        {one["subject"] for one in envelopes if one["type"] == u.ScoringClosed.TYPE}
-    ):
+            answer = t("Nộp báo cáo không có nội dung", "Submit it without content")
+            yield Question(f"{request.formatter.name(data['unit'])}: {text}", answer)
+        if one["type"] == u.ReportSubmittedV3.TYPE:
+            yield from _replacement_effects(
+                request, after, one["subject"], data["unit"], data["kind"]
+            )
+
+
+def closed_cycles(envelopes: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return the years whose scoring the events close."""
+    return sorted({one["subject"] for one in envelopes if one["type"] == u.ScoringClosed.TYPE})
+
+
+def check_closing(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask before scoring is closed with reports that are empty, or not due yet."""
+    sent = [one for one in envelopes if one["type"] == u.ReportSubmittedV3.TYPE]
+    for cycle in closed_cycles(envelopes):
         planned = [one["data"] for one in sent if one["subject"] == cycle]
-        yield from _reports_without_content(request, after, cycle, planned)
-        yield from _reports_cut_off(request, after, cycle)
-        yield from replacement_notices(request, live, cycle)
+        # One tick for each kind, because a cluster can have 64 units.
+        for texts in (
+            _reports_without_content(request, after, cycle, planned),
+            _reports_cut_off(request, after, cycle),
+        ):
+            if joined := " ".join(texts):
+                answer = request.formatter.t("Vẫn chốt chấm điểm", "Close scoring nevertheless")
+                yield Question(joined, answer)
 
 
 def _replacement_effects(
     request: DeskRequest, after: Ledger, cycle: str, unit: str, kind: str
-) -> Iterator[str]:
+) -> Iterator[Finding]:
     old = reporting(request.ledger.units, cycle, unit)
     new = reporting(after.units, cycle, unit)
     if kind not in old.days or kind not in new.days or old.days[kind] == new.days[kind]:
@@ -50,13 +78,13 @@ def _replacement_effects(
         f"bản này thay cho bản đã nộp, nên ngày nộp đổi từ {old_day} thành {new_day}.",
         f"this replaces the submitted one, so its date changes from {old_day} to {new_day}.",
     )
-    yield f"{_report_name(request, unit, kind)}: {moved}"
+    texts = [f"{_report_name(request, unit, kind)}: {moved}"]
+    costs_points = False
     rulebook = after.frame(cycle).rulebook
-    if rulebook is None:
-        return
-    for line in rulebook.scoring.criteria_for_unit(unit).values():
+    for line in rulebook.scoring.criteria_for_unit(unit).values() if rulebook else ():
         if line.ladder is None or line.ladder.report != kind:
             continue
+        costs_points |= new.points(line.ladder) < old.points(line.ladder)
         had = formatter.points(str(old.points(line.ladder)))
         gets = formatter.points(str(new.points(line.ladder)))
         effect = formatter.t(
@@ -64,7 +92,14 @@ def _replacement_effects(
         )
         if had == gets:
             effect = formatter.t(f"vẫn được {had} điểm", f"the points stay at {had}")
-        yield f"{line.code} {line.name_vi}: {effect}."
+        texts.append(f"{line.code} {line.name_vi}: {effect}.")
+    if costs_points:
+        answer = formatter.t(
+            "Nộp lại và chấp nhận mất điểm", "Submit it again, and lose the points"
+        )
+        yield Question(" ".join(texts), answer)
+    else:
+        yield Information(" ".join(texts))
 
 
 def _reports_without_content(

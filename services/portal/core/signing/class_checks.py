@@ -1,9 +1,10 @@
-"""The warnings that a year's rules drop last year's classes, or keep their thresholds under another total."""
+"""The check for a year's rules that drop last year's classes, or keep their thresholds under another total."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from services.portal.core.signing.findings import Question
 from services.units import queries as units
 from thidua.contracts._subject import parse_subject
 
@@ -15,17 +16,18 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger
 
 
-def class_warnings(
+def check_classes(
     request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[str]:
-    """Warn for each year in which *envelopes*, which lead to the state *after*, bring this about."""
+) -> Iterator[Question]:
+    """Ask for each year in which *envelopes*, which lead to the state *after*, bring this about."""
     subjects = {one["subject"] for one in envelopes}
     for cycle in sorted(one for one in subjects if parse_subject(one).is_cycle):
         if _lacks_classes(after, cycle) and not _lacks_classes(request.ledger, cycle):
-            yield request.formatter.t(
+            text = request.formatter.t(
                 "Năm nay sẽ không có các mức xếp loại như năm trước. Muốn giữ, sau khi ký hãy đánh dấu ô “Giữ các mức xếp loại của năm trước” ở thẻ Quy chế.",
                 "This year will have no classes, unlike last year. To keep them, sign and then tick “Keep last year's classes” on the Rules tab.",
             )
+            yield Question(text)
         totals = _totals_with_same_thresholds(after, cycle)
         if totals is None or totals == _totals_with_same_thresholds(request.ledger, cycle):
             continue
@@ -33,9 +35,12 @@ def class_warnings(
         listed = "; ".join(
             request.formatter.points(str(least)) for least in _thresholds(after, cycle)
         )
-        yield request.formatter.t(
+        text = request.formatter.t(
             f"Tổng điểm đổi từ {old} thành {new}, nhưng các mức xếp loại vẫn như năm trước (từ {listed} điểm). Hãy xem lại bảng Xếp loại ở thẻ Quy chế.",
             f"The total changes from {old} to {new}, but the classes keep last year's thresholds ({listed}). Check the classes on the Rules tab.",
+        )
+        yield Question(
+            text, request.formatter.t("Giữ nguyên các mức điểm này", "Keep these thresholds")
         )
 
 

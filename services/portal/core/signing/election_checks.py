@@ -1,0 +1,89 @@
+"""The checks for events that fill or end an officer's seat."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, get_args
+
+from services.portal.core.desk.elections import is_election_ahead
+from services.portal.core.field_names import dumped_event_field
+from services.portal.core.signing.findings import Question
+from thidua.clock import local_day
+from thidua.contracts import ballots as b
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+
+
+def check_elections(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask about each seat that is filled, or put to a vote, in the place of last year's election."""
+    for one in envelopes:
+        if one.get("correction"):
+            continue
+        if one["type"] == b.OfficerCarriedOver.TYPE:
+            yield from _check_naming(request, after, one["subject"], one["data"])
+        elif dumped_event_field(one["data"], "about") in get_args(b.Office):
+            yield from _check_voting(request, after, one["subject"], one["data"])
+
+
+def check_kept_grants(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask before a term is ended whose holder goes on recording for other units."""
+    for one in envelopes:
+        if one.get("correction") or one["type"] != b.OfficerTermEnded.TYPE:
+            continue
+        cycle = one["subject"]
+        unit = one["data"]["unit"]
+        if after.frame(cycle).recording.units_granted_to(unit):
+            words = request.formatter.for_cycle(cycle)
+            text = words.t(
+                "vẫn được nhập thay các đơn vị khác sau khi thôi chức danh. Ký xong, có thể chấm dứt quyền này ở bàn làm việc.",
+                "keeps its right to record for other units after its term. Once you have signed, your desk offers to end that right.",
+            )
+            yield Question(f"{words.name(unit)} {text}")
+
+
+def _replaces_election(request: DeskRequest, after: Ledger, cycle: str, office: str) -> bool:
+    # A seat whose holder was refused, or has left, is this year's to fill.
+    seats = request.ledger.seats(cycle, local_day(request.now))
+    if any(seat.office == office and seat.term and seat.is_vacated for seat in seats):
+        return False
+    return is_election_ahead(after, request.read, cycle, office)
+
+
+def _check_voting(
+    request: DeskRequest, after: Ledger, cycle: str, data: Mapping[str, Any]
+) -> Iterator[Question]:
+    office = data["about"]
+    is_this_year = dumped_event_field(data, "for_year") == after.frame(cycle).year
+    if is_this_year and _replaces_election(request, after, cycle, office):
+        words = request.formatter.for_cycle(cycle)
+        text = words.t(
+            "Việc bầu ở đây thay cho cuộc bầu tại hội nghị tổng kết năm trước.",
+            "A vote here replaces the election at last year's conference.",
+        )
+        answer = words.t(
+            "Hội nghị đó không bầu vị trí này", "That conference does not elect to this seat"
+        )
+        yield Question(f"{words.label('office', office)}: {text}", answer)
+
+
+def _check_naming(
+    request: DeskRequest, after: Ledger, cycle: str, data: Mapping[str, Any]
+) -> Iterator[Question]:
+    if _replaces_election(request, after, cycle, data["office"]):
+        words = request.formatter.for_cycle(cycle)
+        office = words.label("office", data["office"])
+        text = words.t(
+            "Việc ghi tên này thay cho cuộc bầu: hội nghị tổng kết năm trước sẽ không bầu vị trí này nữa. Nếu còn chờ bầu, hãy để trống.",
+            "Naming this unit replaces the election: last year's conference will no longer elect to this seat. If the election is still to come, leave the seat empty.",
+        )
+        answer = words.t(
+            "Đơn vị này đã được bầu hoặc được cử", "This unit has been elected or appointed"
+        )
+        yield Question(f"{office}: {words.name(data['unit'])}. {text}", answer)

@@ -1,0 +1,39 @@
+"""What a review says about the deadlines from which new members are exempt."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from services.portal.core.signing.findings import Information
+from services.units import queries as units
+from thidua.deciding._exemption_text import describe_exemption
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.core.rendering.formatting import Formatter
+    from thidua.deciding._points import Exemption
+
+
+def exemption_sentence(formatter: Formatter, exemption: Exemption) -> str:
+    return formatter.t(*describe_exemption(exemption, formatter.name(exemption.unit))) + "."
+
+
+def check_exemptions(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Information]:
+    """Name each exemption that the events grant or end."""
+    before = request.ledger.units
+    subjects = {one["subject"] for one in envelopes}
+    cycles = {cycle for one in subjects for cycle in units.years_affected(before, after.units, one)}
+    for cycle in sorted(cycles):
+        formatter = request.formatter.for_cycle(cycle)
+        old = {(one.unit, one.report): one for one in units.exemptions(before, cycle)}
+        new = {(one.unit, one.report): one for one in units.exemptions(after.units, cycle)}
+        for key in sorted(new.keys() - old.keys()):
+            yield Information(exemption_sentence(formatter, new[key]))
+        ended = formatter.t("Sau khi ký sẽ không còn áp dụng", "This will no longer apply")
+        for key in sorted(old.keys() - new.keys()):
+            yield Information(f"{ended}: {exemption_sentence(formatter, old[key])}")

@@ -1,0 +1,55 @@
+"""The checks that every review makes: of a form, a batch, a year's tabs and a step of the conference's screen."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final, TypeAlias
+
+from services.portal.core.signing.class_checks import check_classes
+from services.portal.core.signing.election_checks import check_elections, check_kept_grants
+from services.portal.core.signing.empty_acts import check_blank_votes, check_protests
+from services.portal.core.signing.exemption_checks import check_exemptions
+from services.portal.core.signing.findings import Finding, Findings, Information
+from services.portal.core.signing.report_checks import check_closing, check_reports
+from services.portal.core.signing.revived_extensions import check_extensions
+from services.portal.core.signing.salary_warnings import salary_warnings
+from services.portal.core.signing.timing_checks import (
+    check_conference_timing,
+    check_first_years,
+    check_year_of_reports,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+
+Check: TypeAlias = "Callable[[DeskRequest, Ledger, Sequence[Mapping[str, Any]]], Iterable[Finding]]"
+"""A function of the request, the state after the events, and the events' envelopes."""
+
+_CHECKS: Final[Sequence[Check]] = (
+    check_first_years,
+    check_elections,
+    check_kept_grants,
+    check_extensions,
+    check_classes,
+    check_exemptions,
+    check_year_of_reports,
+    check_reports,
+    check_protests,
+    check_closing,
+    check_conference_timing,
+    check_blank_votes,
+    lambda *reviewed: map(Information, salary_warnings(*reviewed)),
+)
+
+
+def review_findings(
+    request: DeskRequest,
+    after: Ledger,
+    envelopes: Sequence[Mapping[str, Any]],
+    own: Iterable[Finding] = (),
+) -> Findings:
+    """Check *envelopes*, which lead to the state *after*. *own* are the findings that only the calling page can make."""
+    shared = (finding for check in _CHECKS for finding in check(request, after, envelopes))
+    return Findings.of((*shared, *own))
