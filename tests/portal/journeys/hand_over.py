@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from playwright.sync_api import expect
 
+from tests.portal.support.review_questions import confirm_all
 from tests.shared.browser.actions import follow, screenshot
 from thidua.testing.waiting import wait_until
 
@@ -61,6 +62,7 @@ class Clerk:
         expect(self.page.locator("#sign")).to_be_enabled()
         for question in self.page.locator(".question input").all():
             question.fill("Báo cáo số 12/BC")
+        self.clicks += confirm_all(self.page)
         self.look(f"{screen}-review")
         self.press(self.page.locator("#sign"))
         self.signatures += 1

@@ -11,6 +11,7 @@ from playwright.sync_api import expect
 from services.portal.core.desk.request_context import ROOT, SANDBOX_TIME
 from services.portal.core.forms.form_parsing import format_input, to_form_input
 from tests.portal.support.navigation import listed_forms, task_pages
+from tests.portal.support.review_questions import confirm_all
 from tests.shared.browser.actions import follow
 from thidua.contracts.ballots import VoteCast, VoteCorrected
 
@@ -110,6 +111,7 @@ class Person:
         self._press("Kiểm tra và xem lại")
         expect(page.locator("#sign:enabled, #wrong").first).to_be_attached()
         assert page.locator("#sign").is_visible(), (line, page.locator("main").inner_text())
+        confirm_all(page)
         page.locator("#sign").click()
         wait_for_outcome(page)
         assert "Đã ghi" in page.locator("#outcome").inner_text(), line

@@ -14,6 +14,7 @@ from services.ballots.page.routes import build_voting_page_routes
 from services.portal.core.desk.request_context import ROOT
 from tests.portal.journeys.person import wait_for_outcome
 from tests.portal.support.open_desk import OpenDesk
+from tests.portal.support.review_questions import confirm_all, confirm_step, name_the_place
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow
 from tests.support.played import with_lines
@@ -191,6 +192,7 @@ class Seated:
             self.click("Kiểm tra và xem lại")
         expect(self.page.locator("#sign:enabled, #wrong").first).to_be_attached()
         assert self.page.locator("#sign").is_visible(), self.page.locator("#noi-dung").inner_text()
+        confirm_all(self.page)
         self.click("Ký và nộp", leaves=False)
         wait_for_outcome(self.page)
         assert "Đã ghi" in self.page.locator("#outcome").inner_text(), self.page.locator(
@@ -200,8 +202,10 @@ class Seated:
 
     def takes_step(self, button: str) -> None:
         """Sign the step on the conference's screen, and wait for the next one."""
+        name_the_place(self.page)
         self.click(button, "#step", leaves=False)
         expect(self.page.locator("#live[aria-busy]")).to_have_count(0)
+        confirm_step(self.page)
         assert self.page.locator("#step .fault").all_inner_texts() == []
 
     def votes(self) -> None:

@@ -22,6 +22,7 @@ from tests.portal.journeys.members_site import Site, sign_in
 from tests.portal.journeys.person import wait_for_outcome
 from tests.portal.journeys.user import POLLING
 from tests.portal.support.open_desk import AUTHORITY
+from tests.portal.support.review_questions import confirm_all, confirm_step, name_the_place
 from tests.support.clock import LAST_YEAR
 from thidua.contracts import ballots as b
 from thidua.contracts.recording import RecordingGranted
@@ -74,6 +75,7 @@ class Official(Clerk):
     def signs_form(self, picture):
         self.look(f"{picture}-form")
         self.go("Kiểm tra và xem lại")
+        self.clicks += confirm_all(self.page)
         self.look(f"{picture}-review")
         self.press(self.page.locator("#sign"))
         self.signatures += 1
@@ -81,16 +83,19 @@ class Official(Clerk):
         expect(self.page.locator("#outcome")).to_contain_text("Đã ghi")
 
     def signs_step(self, button):
+        name_the_place(self.page)
         self.look(button)
         self.press(self.page.locator("#step").get_by_role("button", name=button))
         self.signatures += 1
         expect(self.page.locator("#live[aria-busy]")).to_have_count(0)
+        self.clicks += confirm_step(self.page)
         expect(self.page.locator("#step").get_by_role("button", name=button)).to_have_count(0)
 
     def signs_table(self, picture):
         expect(self.page.locator("#tables[aria-busy]")).to_have_count(0)
         self.look(picture)
         self.go("Xem lại và ký")
+        self.clicks += confirm_all(self.page)
         self.look(f"{picture}-review")
         self.press(self.page.locator("#sign"))
         self.signatures += 1

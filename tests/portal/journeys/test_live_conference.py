@@ -25,6 +25,7 @@ from tests.portal.features.workspace.grid_page import finish
 from tests.portal.features.workspace.office import CYCLE, THIS_YEAR
 from tests.portal.journeys import hand_over
 from tests.portal.journeys.user import POLLING
+from tests.portal.support.review_questions import confirm_step, name_the_place
 from tests.portal.support.sitting import open_keys
 from tests.shared.browser.axe import barriers
 from tests.support.clock import real_now, this_year
@@ -64,9 +65,11 @@ class Attendee(hand_over.Clerk):
         expect(self.page.locator(".floor .main")).to_have_count(1)
         self.look(button)
         assert self.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+        name_the_place(self.page)
         self.press(self.step.get_by_role("button", name=button))
         self.signatures += 1
         expect(self.page.locator("#live[aria-busy]")).to_have_count(0)
+        self.clicks += confirm_step(self.page)
         assert self.step.locator(".fault").all_inner_texts() == []
 
     def marks(self, change, unit):
@@ -377,6 +380,7 @@ def test_a_mistyped_paper_count_is_reviewed_annulled_and_entered_again(new_page,
         def enter(winner, loser):
             chair.step.get_by_label(f"Đơn vị {winner}, tán thành").fill("4")
             chair.step.get_by_label(f"Đơn vị {loser}, tán thành").fill("1")
+            chair.step.get_by_label("Số phiếu thu về").fill("5")
             chair.step.get_by_label("biên bản kiểm phiếu").fill("01/BB-KP")
             page.reload()
             chair.signs("Xem lại kết quả")

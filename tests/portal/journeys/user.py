@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 
 from tests.portal.journeys import office_files as office
 from tests.portal.screenshots import capture
+from tests.portal.support.review_questions import confirm_all
 from tests.shared.browser.axe import barriers
 from thidua.testing.waiting import wait_until
 
@@ -62,6 +63,7 @@ class User:
         for question in self.page.locator(".question input").all():
             if not question.input_value():
                 self.fill(question, answer)
+        self.effort["clicks"] += confirm_all(self.page)
         self.look(f"{screen}-review")
         self.click("Ký và nộp")
         self.effort["signatures"] += 1

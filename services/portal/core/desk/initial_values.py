@@ -17,29 +17,15 @@ from services.portal.core.forms.record_source import (
     first_attachment,
     source_field_values,
 )
+from services.units import queries as units
+from thidua.contracts import ballots as b
+from thidua.contracts import units as u
 from thidua.contracts._subject import parse_subject
-from thidua.contracts.ballots import (
-    BallotOpened,
-    ConferenceConvened,
-    CouncilVoted,
-    CountRecorded,
-    DossierAppraised,
-    OfficerCarriedOver,
-    QuotaSet,
-    SlipsIssued,
-    VoteCast,
-    VoteCorrected,
-)
+from thidua.contracts._topics.inspections import InspectionRecorded
+from thidua.contracts.classes import ClassesAdopted
 from thidua.contracts.commendations import CommendationDecided
-from thidua.contracts.recording import DisputeAnswered
-from thidua.contracts.scoring import BonusClaimed, ScoresAgreed
-from thidua.contracts.units import (
-    CrossCheckPlanned,
-    MembershipEnded,
-    MembershipStarted,
-    PointsAdjusted,
-    ProtestResolvedV2,
-)
+from thidua.contracts.pledges import PledgeDraftedV3
+from thidua.contracts.scoring import AdjustmentProtested
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
 
@@ -54,26 +40,30 @@ if TYPE_CHECKING:
 _PAPERS: Final = [{"kind": kind, "name": name.vi} for kind, name in PAPERS.items()]
 _OTHER_DOCUMENT: Final = _PAPERS[-1]
 _PREFILLED_KINDS: Final = frozenset({"day", "moment", "picks"})
-"""The field kinds that keep their defaults (today, all members), which are easier to correct than to enter."""
-_START_FIELDS: Final = frozenset({"starts"})
-"""The start-time fields, which stay blank because the current time is never the right default."""
+"""The field kinds that keep their suggestions (today, all members), which the review has confirmed."""
+_BLANK_FIELDS: Final = frozenset({"starts", "postmark", "last_day"})
+"""The times and dates for which the present is not the usual answer, and which can make a step late."""
 _NOMINEE_FIELDS: Final = frozenset({"nominee"})
 """The nominee fields, which stay blank so that the form does not suggest a nominee."""
-_PREFILLED_EVENTS: Final = frozenset({SlipsIssued.word(), CommendationDecided.word()})
-"""The required tasks whose defaults are real values: one ballot paper per attendee, or the award requested."""
-_BLANK_EVENTS: Final = frozenset(
-    kind.word()
-    for kind in (
-        BonusClaimed,
-        CouncilVoted,
-        CountRecorded,
-        DisputeAnswered,
-        DossierAppraised,
-        ProtestResolvedV2,
-        ScoresAgreed,
-    )
+_SUGGESTING_EVENTS: Final = (
+    b.SlipsIssued,
+    b.QuotaSet,
+    CommendationDecided,
+    u.AuthorityEstablished,
+    u.ClusterFormed,
+    u.UnitRegisteredV2,
 )
-"""The actions whose figures or verdicts are only examples, so that their forms start blank even when optional."""
+"""The events whose offers suggest real values, such as one slip for each attendee, the award requested or a free code."""
+_RESTATING_EVENTS: Final = (
+    b.VoteCast,
+    b.VoteCorrected,
+    u.ScoreProtestedV3,
+    AdjustmentProtested,
+    PledgeDraftedV3,
+    InspectionRecorded,
+    ClassesAdopted,
+)
+"""The events whose optional offers repeat what is recorded, such as the unit's vote or its own claim."""
 
 
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
@@ -101,22 +91,13 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     data = _without_placeholders(
         task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
     )
-    if isinstance(task.offer.data, MembershipStarted):
+    if isinstance(task.offer.data, u.MembershipStarted):
         # A default of today would exempt a unit that is entered late from the deadlines that it missed.
         del data["valid_from"]
-    if isinstance(task.offer.data, OfficerCarriedOver):
-        # The sample names an arbitrary member, which would take the seat without an election.
-        del data["unit"]
-    if isinstance(task.offer.data, ConferenceConvened):
-        del data["starts"]
-    if isinstance(task.offer.data, QuotaSet):
+    if isinstance(task.offer.data, b.QuotaSet):
         data["quota"] = ballots.quota(
             ledger.ballots, task.offer.subject, task.offer.data.title, ledger.clock
         )
-    if isinstance(task.offer.data, PointsAdjusted):
-        del data["unit"]
-        if not _has_listed_points(ledger, task.offer.subject, task.offer.data.adjustment):
-            del data["points"]
     if {"year", "year_kind"} <= task.offer.asked:
         # Such a form lists each single number as a calendar year.
         data.setdefault("year_kind", "calendar")
@@ -126,22 +107,42 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
         return to_form_input(
             shapes, {**data, "documents": [*asked, _OTHER_DOCUMENT] if asked else _PAPERS}
         )
-    # Without a meeting, a roll call is the only way of voting that this form opens.
-    is_written_ballot = isinstance(task.offer.data, BallotOpened) and not task.offer.data.conference
-    if (
-        is_written_ballot
-        or not (task.offer.is_required or task.event_name in _BLANK_EVENTS)
-        or task.event_name in _PREFILLED_EVENTS
-        or _revises_cross_check_plan(ledger, task)
-    ):
+    if restates_record(ledger, task) or isinstance(task.offer.data, _SUGGESTING_EVENTS):
         return to_form_input(shapes, data)
-    # Nothing is recorded yet for a required task, so every value except the row headings is a placeholder.
+    # Every other value of the sample is arbitrary, except the row headings and what the rules give.
+    given = _fields_given_by_rules(ledger, task)
     computed = _criteria_scored_by_report_date(ledger, task.offer.subject)
-    typed: dict[str, tuple[str, ...]] = {}
+    typed = dict(to_form_input([item for item in shapes if item.name in given], data))
     for item in shapes:
-        if item.name not in _START_FIELDS:
-            typed |= _prefilled_form_values(item, data.get(item.name), item.name, computed)
+        value = data.get(item.name)
+        # An optional offer names one unit only to be valid.
+        is_example = item.kind == "picks" and not task.offer.is_required and len(value or ()) == 1
+        if item.name not in _BLANK_FIELDS and not is_example:
+            typed |= _prefilled_form_values(item, value, item.name, computed)
     return typed
+
+
+def restates_record(ledger: Ledger, task: Task) -> bool:
+    """Return whether a task's form starts from values that somebody has entered and signed before."""
+    data = task.offer.data
+    if task.original is not None:
+        return True
+    if isinstance(data, u.CrossCheckPlanned):
+        return ledger.cross_check_plan_and_teams(task.offer.subject)[0] is not None
+    if isinstance(data, u.ScoreSheetSubmittedV3):
+        return bool(units.unit_points(ledger.units, task.offer.subject, data.unit).self_score)
+    return isinstance(data, _RESTATING_EVENTS) and not task.offer.is_required
+
+
+def _fields_given_by_rules(ledger: Ledger, task: Task) -> set[str]:
+    data = task.offer.data
+    if isinstance(data, u.PointsAdjusted):
+        is_listed = _has_listed_points(ledger, task.offer.subject, data.adjustment)
+        return {"points"} if is_listed else set()
+    if isinstance(data, b.BallotOpened) and not data.conference:
+        # Without a meeting, a roll call is the only way of voting that this form opens.
+        return {"mode"}
+    return {"year_kind"}
 
 
 def preselected_input(task: Task, unit: str | None, cluster: str | None) -> FormInput:
@@ -152,9 +153,9 @@ def preselected_input(task: Task, unit: str | None, cluster: str | None) -> Form
     arbitrary unit and cluster. In a vote, the unit is the nominee whose mark the voter wants to change, so that
     mark starts blank.
     """
-    if isinstance(task.offer.data, VoteCast | VoteCorrected) and unit in task.offer.data.marks:
+    if isinstance(task.offer.data, b.VoteCast | b.VoteCorrected) and unit in task.offer.data.marks:
         return {f"marks/{unit}": ("none",)}
-    is_membership = isinstance(task.offer.data, MembershipStarted | MembershipEnded)
+    is_membership = isinstance(task.offer.data, u.MembershipStarted | u.MembershipEnded)
     chosen = {"unit": unit, "units": unit, "cluster": cluster}
     return {
         name: (code or "",)
@@ -169,12 +170,6 @@ def _has_listed_points(ledger: Ledger, subject: str, adjustment: str) -> bool:
     if rulebook is None or adjustment not in rulebook.scoring.adjustments:
         return False
     return bool(rulebook.scoring.adjustments[adjustment].points)
-
-
-def _revises_cross_check_plan(ledger: Ledger, task: Task) -> bool:
-    """Return whether the task changes an existing plan of which units check each other, for example after a merger."""
-    planned = isinstance(task.offer.data, CrossCheckPlanned)
-    return planned and ledger.cross_check_plan_and_teams(task.offer.subject)[0] is not None
 
 
 def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: str) -> FormInput:

@@ -6,7 +6,9 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.form_validation import build_event
 from services.portal.core.desk.tasks import Task
+from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.form_parsing import FieldError
+from services.portal.core.signing.suggested_values import confirm_suggestions
 from services.reporting.projections.dossier_queries import dossiers_awaiting_authority
 from services.reporting.projections.rulebook.requirements import missing_required_documents
 from services.reporting.projections.year.cycles import cycles
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.signing.batch_plan import EventBatchPlan
+    from services.portal.core.signing.findings import Question
     from thidua.contracts import EventData
 
 RECEIVED_ON: Final = "received_on"
@@ -79,6 +82,16 @@ def initial_verdicts(request: DeskRequest, waiting: Sequence[WaitingDossier]) ->
         typed[dossier.form_field_name("postmark")] = (display_date(sent_on),)
         typed[dossier.form_field_name("missing")] = ("\n".join(dossier.lacks),)
     return typed
+
+
+def confirm_receipt_day(
+    request: DeskRequest, plan: EventBatchPlan, typed: FormInput
+) -> Iterator[Question]:
+    """Ask whether the dossiers that the *plan* acknowledges did arrive today, as the form suggests."""
+    if any(one.envelope["type"] == b.DossierReceived.TYPE for one in plan.events):
+        suggested = [initial_verdicts(request, ())]
+        specs = field_specs(b.DossierReceived)
+        yield from confirm_suggestions(request.formatter, specs, suggested, typed)
 
 
 def preselect_verdict_for_complete_dossiers(

@@ -23,6 +23,7 @@ from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.features.dossiers.dossier_queue import (
     add_verdicts,
+    confirm_receipt_day,
     dossier_task,
     initial_verdicts,
     preselect_verdict_for_complete_dossiers,
@@ -109,6 +110,7 @@ class _QueuePages(DeskPages):
             back=PATH,
             typed=typed,
             next_page=(address, t("Xem hồ sơ còn chờ", "See the remaining dossiers")),
+            own_findings=confirm_receipt_day(request, plan, typed),
         )
 
     def _render_form(

@@ -12,7 +12,7 @@ from services.portal.core.desk.form_validation import (
     CORRECTION,
     input_field_specs,
 )
-from services.portal.core.desk.initial_values import initial_input
+from services.portal.core.desk.initial_values import initial_input, restates_record
 from services.portal.core.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.core.desk.request_context import (
     ROOT,
@@ -42,9 +42,11 @@ from services.portal.core.signing.findings import Question
 from services.portal.core.signing.refused_review import render_refused_review
 from services.portal.core.signing.review_checks import review_findings
 from services.portal.core.signing.rule_changes import changes_since_last_year
+from services.portal.core.signing.suggested_values import confirm_suggestions
 from services.portal.features.home.cycle_view import CycleView
 from services.portal.features.reports.late_penalties import late_penalties
 from services.portal.features.reports.replacement_notices import replacement_questions
+from services.portal.features.rulebook.initial_rules import initial_rules, rule_templates_for_task
 from services.portal.features.scoring.closing_preview import last_ranking
 from services.portal.features.scoring.protests import (
     score_sheet_total,
@@ -140,6 +142,9 @@ def render_review(
     if desk_request.ledger.is_sandbox:
         envelope["time"] = format_instant(at)
     own = (
+        *confirm_suggestions(
+            desk_request.formatter, input_field_specs(task), _suggestions(desk_request, task), typed
+        ),
         *_missing_files(desk_request, typed, dict(iter_field_labels(fields))),
         *replacement_questions(desk_request, pages.live, [envelope]),
         *closing_questions(desk_request, [envelope]),
@@ -197,6 +202,16 @@ def render_review(
         **correction_help_context(desk_request, task),
         **cluster_terminology_context(task),
     )
+
+
+def _suggestions(request: DeskRequest, task: Task) -> list[FormInput]:
+    """Return each input from which a task's form can start, unless it starts from the record."""
+    ledger = request.ledger
+    if restates_record(ledger, task):
+        return []
+    templates = (None, *rule_templates_for_task(task))
+    rules = (initial_rules(ledger, task, request.now, name) for name in templates)
+    return [one.typed for one in rules if one] or [initial_input(ledger, task)]
 
 
 def _missing_files(

@@ -15,6 +15,8 @@ from thidua.client._access import ACCESS_HEADER
 
 UNITS = ("AA", "BB", "CC", "DD", "EE")
 ONE_FLAG = {"danh-hieu/co-bo/so-luong": "1"}
+ALWAYS_TYPED = {"place": "Hội trường", "returned": str(len(UNITS))}
+"""What a step never suggests."""
 PLEDGE = {
     "giao-uoc/noi-dung": "Các đơn vị đoàn kết, hoàn thành tốt nhiệm vụ được giao.",
     "chi-tieu/+000/name_vi": "Hồ sơ giải quyết đúng hạn",
@@ -71,7 +73,9 @@ async def form(office, item="", language=""):
 
 
 async def plan(office, changes=None, item="", language=""):
-    posted = await form(office, item, language) | (changes or {})
+    posted = await form(office, item, language)
+    posted |= {name: text for name, text in ALWAYS_TYPED.items() if name in posted}
+    posted |= changes or {}
     return (await office.client.post(language + _path(office, item), data=posted)).json()
 
 

@@ -215,7 +215,7 @@ def test_closing_a_year_lists_the_unfinished_work_first(scoring):
     [form] = html.fromstring(authority.get(f"/ban-lam-viec/BVHTTDL/dieu-hanh/{CYCLE}")).xpath(
         "//a[contains(@href, 'cycle-closed')]/@href"
     )
-    [work] = html.fromstring(authority.get(form)).xpath("//section[@aria-labelledby='unfinished']")
+    [work] = html.fromstring(authority.submit(form)).xpath("//div[label/input[@data-question]]")
     assert "chốt" in work.text_content().casefold()
     for step in ("Gửi báo cáo của cụm", "Quyết định khen thưởng", "Thông báo kết quả"):
         assert step in work.text_content()

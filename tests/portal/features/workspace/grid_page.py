@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from tests.portal.features.workspace.office import CYCLE
 from tests.portal.support.open_desk import AUTHORITY
+from tests.portal.support.review_questions import confirm_all
 
 YEAR = f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}"
 
@@ -40,6 +41,7 @@ def review(page, *answers):
     page.locator("#sign:enabled").wait_for()
     for field, answer in zip(page.locator(".question input").all(), answers, strict=False):
         field.fill(answer)
+    confirm_all(page)
 
 
 def finish(work):
