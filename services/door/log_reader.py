@@ -318,6 +318,7 @@ class LogReader:
             "followed": followed,
             "inboxes": pending,
             "quiet": quiet,
+            "judge_version": min(map(self.registries.judge_version, SERVICES)),
         }
 
     async def last_events_signed_by_key(self, kid: str, service: str | None) -> dict[str, Any]:

@@ -170,6 +170,7 @@ class Status(_ResponseModel):
     followed: dict[str, int]
     inboxes: dict[str, int]
     quiet: bool
+    judge_version: int
 
 
 class Catalogue(_ResponseModel):

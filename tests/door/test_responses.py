@@ -372,6 +372,7 @@ async def test_the_status_counts_what_waits_in_each_inbox(house: DoorStack) -> N
         "open",
     )
     assert set(status["inboxes"]) == {"units", "ballots", "pledges"}
+    assert status["judge_version"] == NEWEST
 
 
 async def test_a_production_log_accepts_no_arrival_time_from_a_client(house: DoorStack) -> None:

@@ -27,6 +27,7 @@ from services.tools.backup.commands import (
 )
 from services.tools.backup.destination import check_manual_target
 from services.tools.backup.marker import record_backup, record_verification
+from services.tools.operations.health.judge_warning import outdated_judge_warnings
 from services.tools.operations.log.log_commands import (
     HOME,
     Home,
@@ -43,6 +44,7 @@ from thidua._release import development_warning
 from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, note, show
 from thidua.clock import WallClock
+from thidua.contracts import SERVICES
 from thidua.errors import RejectError, StopError
 from thidua.service.stream_reader import new_client, wait_for_redis
 
@@ -174,6 +176,7 @@ def upgrade(
         "sha256": sha256,
         "position": manifest.log.position,
         "judged": checked.restoration.rejudging.counts.signatures,
+        "judge_version": min(map(checked.restoration.rejudging.version, SERVICES)),
         **asdict(build_result),
     }
     show(document, _upgrade_report(document), as_json=as_json)
@@ -245,6 +248,8 @@ def _upgrade_report(result: dict[str, Any]) -> Iterator[str]:
             )
         )
     yield from _next_steps(has_new_read_models=bool(result["changed"]))
+    for warning in outdated_judge_warnings(result["judge_version"]):
+        yield concat(both("Sau khi khởi động bản mới", "once it runs"), ": ", warning)
 
 
 def _next_steps(*, has_new_read_models: bool) -> Iterator[str]:

@@ -23,6 +23,7 @@ from services.reporting.projector import Projector
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.upgrading import REPORTING, upgrade
 from tests.tools.backup.houses import RUN, Installation, another, restored
+from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -96,6 +97,7 @@ def test_changed_read_models_are_built_beside_switched_with_equal_figures_and_sw
     old.made_by("older")
     done = told(old.upgrade(str(tmp_path / "backup"), "--json"))
     assert (done["changed"], done["live"], done["judged"]) == (True, True, len(entries))
+    assert done["judge_version"] == NEWEST
     assert old.states() == [(1, "kept"), (2, "live")]
     assert compute_fingerprints(old.engine) == before
     held = verify_backup(tmp_path / "backup", old.house.policy).restoration

@@ -21,6 +21,7 @@ from services.tools.operations.health.backup_report import (
     ExtraBackups,
     Uncopied,
 )
+from services.tools.operations.health.judge_warning import outdated_judge_warnings
 from services.tools.operations.health.key_changes import recent_key_changes
 from services.tools.operations.health.key_warnings import key_warnings
 from services.tools.operations.health.problems import Kind, Problem
@@ -701,6 +702,10 @@ def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) 
     if changes := recent_key_changes(snapshot):
         yield join("\n      ", [*map(str, changes), changes[0].remedy])
     yield from key_warnings(snapshot)
+    is_door_ready, _ = snapshot.ready.get("door", (False, ""))
+    # A door that is still reading the log has not seen every activation, and an older release's states no version.
+    if is_door_ready and (version := (snapshot.door or {}).get("judge_version")):
+        yield from outdated_judge_warnings(version)
     has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
     if has_replicas and commit_point == CommitPointStatus("off"):
         yield REPLICAS_WARNING
