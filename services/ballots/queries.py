@@ -51,6 +51,7 @@ from thidua.contracts.ballots import ConferenceClosed, ConferenceOpened, Diverge
 from thidua.contracts.base import next_year
 from thidua.contracts.secret_ballots import ElectionDrafted, KeyShareDestroyed
 from thidua.deciding import Recorded
+from thidua.deciding._awards import Rejection, recorded_rejection
 from thidua.deciding._meetings import MeetingKind, is_by_election, is_put_to_meeting
 from thidua.deciding._officers import officers_on
 from thidua.deciding._opaque_state import OpaqueState, unwrap
@@ -338,6 +339,19 @@ class YearEndState:
     def awards(self) -> Collection[tuple[str, str]]:
         """The unit and title of each award in force."""
         return self._cycle.decisions.awards.keys()
+
+    def rejection(self, unit: str, title: str) -> Rejection | None:
+        """Return the step that rejected an award of *title* to *unit*, if one did."""
+        decisions = self._cycle.decisions
+        dossier = decisions.dossiers.get(unit)
+        appraisal = dossier.result if dossier else None
+        vote = decisions.council.get((unit, title))
+        return recorded_rejection(self._context.regulation, title, appraisal, vote)
+
+    def is_turned_down(self, unit: str, title: str) -> bool:
+        """Return whether the authority has refused, revoked or downgraded this award."""
+        decisions = self._cycle.decisions
+        return (unit, title) in decisions.refused or (unit, title) in decisions.ended
 
     def reward(self, title: str, day: date) -> int | None:
         """Return the reward in đồng for an award of *title* that is decided on *day*, if the rules give one."""

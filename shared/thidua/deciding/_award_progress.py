@@ -13,6 +13,7 @@ from thidua.deciding._awards import (
     is_answered,
     late_dossier_refusal,
     needs_council,
+    recorded_rejection,
     suspension_bars_award,
     uses_quota,
 )
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
 
     from thidua.contracts.rulebook import Holder, TitleV3
     from thidua.contracts.units import RegulationIssuedV4
-    from thidua.deciding._awards import CouncilVote
+    from thidua.deciding._awards import CouncilVote, Rejection
 
 UnitTitle = tuple[str, str]
 Outcome = Literal["decided", "refused", "revoked", "downgraded"]
@@ -147,6 +148,12 @@ class AwardFacts:
             for (holder, title), outcome in self.outcomes.items()
             if holder == unit and outcome == "decided"
         ]
+
+    def rejection(self, unit: str, title: str) -> Rejection | None:
+        """Return the step that rejected an award, even if the award was then recorded from a file."""
+        dossier = self.dossiers.get(unit)
+        appraisal = dossier.result if dossier else None
+        return recorded_rejection(self.regulation, title, appraisal, self.votes.get((unit, title)))
 
     def places_left(self, code: str) -> int | None:
         """Return how many more awards the quota of a title allows, or ``None`` if it has no quota."""

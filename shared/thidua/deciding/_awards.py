@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from fractions import Fraction
 from math import ceil
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal
 
 from thidua.deciding._rule_versions import (
     COMMENDATIONS_USE_QUOTA_SINCE,
@@ -23,6 +23,8 @@ if TYPE_CHECKING:
     from thidua.contracts.units import RegulationIssuedV4
     from thidua.deciding.judge import Refused
     from thidua.deciding.registry import Registry
+
+Rejection = Literal["appraisal", "council"]
 
 
 @dataclass(frozen=True)
@@ -74,6 +76,20 @@ def council_allows(
     if vote is None or regulation is None:
         return False
     return has_council_approved(vote, regulation.council)
+
+
+def recorded_rejection(
+    regulation: RegulationIssuedV4 | None,
+    title: str,
+    appraisal: str | None,
+    vote: CouncilVote | None,
+) -> Rejection | None:
+    """Return the step that rejected an award of *title*. A step that was never recorded rejects nothing."""
+    if appraisal == "not-qualified":
+        return "appraisal"
+    if vote is not None and not council_allows(regulation, title, vote):
+        return "council"
+    return None
 
 
 def excluding_title(titles: Mapping[str, Title], title: Title, held: Iterable[str]) -> str | None:

@@ -20,20 +20,24 @@ if TYPE_CHECKING:
 
 
 class UnrecordedSalary(NamedTuple):
-    """A ``statutory`` salary that began after the ``recorded`` amount, which rewards still use."""
+    """A ``statutory`` salary that began after the ``recorded`` amount, which the judges still use."""
 
     statutory: law.Salary
     recorded: int
 
     @property
-    def warning(self) -> Word:
+    def event(self) -> BaseSalarySet:
+        """The event that records the statutory salary."""
+        new = self.statutory
+        return BaseSalarySet(amount=new.amount, valid_from=new.since, basis=new.basis)
+
+    @property
+    def description(self) -> Word:
         new = self.statutory
         return Word(
-            f"Tiền thưởng đang tính theo lương cơ sở {display_number(self.recorded)} đồng, nhưng từ ngày "
-            f"{display_date(new.since)} mức này là {display_number(new.amount)} đồng ({new.basis}). "
-            "Cơ quan chủ trì cần ghi mức mới vào sổ trước khi soạn, ký quyết định; nếu không, tiền thưởng vẫn theo mức cũ.",
-            f"Rewards use a base salary of {self.recorded:,} đồng, but it is {new.amount:,} đồng from {new.since} ({new.basis}). "
-            "The authority should record that before a decision is drafted or signed; otherwise rewards keep the old salary.",
+            f"Sổ đang ghi lương cơ sở {display_number(self.recorded)} đồng, nhưng từ ngày "
+            f"{display_date(new.since)} mức này là {display_number(new.amount)} đồng ({new.basis}).",
+            f"The log has a base salary of {self.recorded:,} đồng, but it is {new.amount:,} đồng from {new.since} ({new.basis}).",
         )
 
 

@@ -3,23 +3,24 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from itertools import compress, islice
+from itertools import compress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.form_validation import validate_form
 from services.portal.core.desk.tasks import available_tasks
-from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
 from services.portal.core.ledger.dry_run import try_in_order
 from thidua.clock import local_day
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import AwardDecidedV2, OfficerRecognised
 from thidua.contracts.units import CycleOpened
 from thidua.deciding.duties import YEARS
+from thidua.deciding.registry import cycle_date_range, members_since
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
     from datetime import datetime
 
+    from services.portal.core.desk.form_validation import UnsignedEvent
     from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.form_parsing import FieldError, FormInput
     from services.portal.core.ledger.ledger import Ledger
@@ -54,14 +55,22 @@ class BatchResult:
 
 
 def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
-    """Group the user's pending *tasks* into batches that can be filled in and signed together."""
+    """Group the user's pending *tasks* into batches. If they are all of one cluster, the batch's name limits it to that."""
     batches: dict[str, list[Task]] = {}
     for task in tasks:
         if task.event_name in _BATCHABLE_EVENTS:
             year = parse_subject(task.offer.subject).year
             batches.setdefault(f"{task.event_name}.{year}", []).append(task)
-    found = (Batch(name, _with_same_fields(members)) for name, members in batches.items())
+    found = (
+        Batch(_with_scope(name, members), _with_same_fields(members))
+        for name, members in batches.items()
+    )
     return tuple(batch for batch in found if len(batch.tasks) > 1)
+
+
+def _with_scope(name: str, tasks: list[Task]) -> str:
+    first, *others = {parse_subject(task.offer.subject).cluster for task in tasks}
+    return name if others else f"{name}.{first}"
 
 
 def _with_same_fields(tasks: list[Task]) -> tuple[Task, ...]:
@@ -70,39 +79,32 @@ def _with_same_fields(tasks: list[Task]) -> tuple[Task, ...]:
     return tuple(task for task in tasks if task.offer.asked == fewest)
 
 
-def find_batch(
-    ledger: Ledger, source: str, at: datetime, name: str, limit: int | None = None
-) -> Batch | None:
-    """Return the named batch of tasks that the publisher *source* can submit, or ``None``; it has at most *limit* tasks."""
-    event, _, year = name.partition(".")
+def find_batch(ledger: Ledger, source: str, at: datetime, name: str) -> Batch | None:
+    """Return the batch named ``event.year`` or ``event.year.cluster`` that the publisher *source* can submit, or ``None``."""
+    event, year, *scope = name.split(".")
     authority = source.removeprefix("/authorities/")
     if event not in _BATCHABLE_EVENTS or not -YEARS <= int(year) - local_day(at).year <= YEARS:
         return None
-    cycles = (f"{authority}/{cluster}/{year}" for cluster in ledger.registry(authority).clusters)
     tasks = (
         task
-        for cycle in cycles
-        for task in available_tasks(ledger, source, at, cycle, event)
+        for cluster in ledger.registry(authority).clusters
+        if not scope or cluster in scope
+        for task in available_tasks(ledger, source, at, f"{authority}/{cluster}/{year}", event)
         if task.event_name == event
     )
-    return next(iter(find_batches(islice(tasks, limit))), None)
+    return next((batch._replace(name=name) for batch in find_batches(tasks)), None)
 
 
-def are_tasks_selected_by_default(ledger: Ledger, authority: str, name: str) -> bool:
-    """Return whether a batch covers so many clusters that its form asks which ones to leave out, not which to include."""
-    has_many_clusters = len(ledger.registry(authority).clusters) > MAX_LISTED_OPTIONS
-    # An award decision names each unit, so the user must compare it with the full list.
-    return has_many_clusters and not name.startswith(AwardDecidedV2.word())
-
-
-def tasks_outside_clusters(
-    ledger: Ledger, group: Batch, excluded: Collection[str], at: datetime
-) -> frozenset[str]:
-    """Return the names of the tasks in a batch that would be accepted, leaving out those of the *excluded* clusters."""
-    kept = tuple(
-        task for task in group.tasks if parse_subject(task.offer.subject).cluster not in excluded
-    )
-    return tasks_that_would_be_accepted(ledger, group._replace(tasks=kept), at)
+def is_owed(ledger: Ledger, task: Task) -> bool:
+    """Return whether a task of a batch is awaited, and not merely allowed."""
+    if not isinstance(task.offer.data, CycleOpened):
+        return task.offer.is_required
+    frame = ledger.frame(task.offer.subject)
+    registry = ledger.registry(frame.authority)
+    if not members_since(registry, frame, cycle_date_range(registry, frame)[0]):
+        return False
+    # The judge requires only the current year, but the desk also asks to prepare the next.
+    return task.offer.is_required or bool(ledger.frame(frame.before).opened)
 
 
 def tasks_that_would_be_accepted(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
@@ -131,11 +133,16 @@ def add_tasks(
         filled = validate_form(plan.ledger, task, typed, plan.at)
         if filled.event is None:
             return BatchResult(faults=filled.faults)
-        # The task is open, so an identical event in the log belongs to an earlier occasion.
-        occasion = str(plan.ledger.position)
-        refused = filled.refusal or plan.add(
-            filled.event.subject, filled.event.parse_data(), occasion=occasion
-        )
+        refused = filled.refusal or add_form_event(plan, filled.event)
         if refused is not None:
             return BatchResult(refused=refused, refused_task=task)
     return BatchResult()
+
+
+def add_form_event(plan: EventBatchPlan, event: UnsignedEvent) -> Refused | None:
+    """Add a form's event to *plan*, or return why it would be refused."""
+    # The task is open, so an identical event in the log belongs to an earlier occasion.
+    occasion = str(plan.ledger.position)
+    return plan.add(
+        event.subject, event.parse_data(), attributes=event.attributes(), occasion=occasion
+    )

@@ -37,14 +37,10 @@ def salary_clause(data: DocumentData) -> str:
 
 
 def salary_notices(data: DocumentData) -> Iterator[DraftingInstruction]:
-    """Warn of a salary that is not recorded, or that began after the date that gives the draft's amounts."""
+    """Warn of a salary that began after the date that gives the draft's amounts."""
     registry = _registry(data)
-    recorded = registry.salaries
     today = local_day(data.latest_entry_time)
-    missing = unrecorded_salary(recorded, data.document_date) or unrecorded_salary(recorded, today)
-    if missing:
-        yield DraftingInstruction(missing.warning.vi)
-    for since, amount in recorded:
+    for since, amount in registry.salaries:
         if data.document_date < since <= today and amount != registry.salary(data.document_date):
             yield DraftingInstruction(
                 f"Nếu quyết định ký từ ngày {display_date(since)} thì phải tính lại tiền thưởng "
@@ -53,6 +49,10 @@ def salary_notices(data: DocumentData) -> Iterator[DraftingInstruction]:
 
 
 def _registry(data: DocumentData) -> Registry:
+    """Return the salaries, with the statutory ones that the decision's signature would record."""
     rows = data.read.rows(salaries, authority=data.authority)
-    recorded = tuple((date.fromisoformat(row["valid_from"]), row["amount"]) for row in rows)
-    return Registry(data.authority, salaries=recorded)
+    amounts = {date.fromisoformat(row["valid_from"]): row["amount"] for row in rows}
+    for day in (data.document_date, local_day(data.latest_entry_time)):
+        if missing := unrecorded_salary(amounts.items(), day):
+            amounts[missing.statutory.since] = missing.statutory.amount
+    return Registry(data.authority, salaries=tuple(sorted(amounts.items())))

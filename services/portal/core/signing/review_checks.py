@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
+from services.portal.core.signing.award_checks import check_awards
 from services.portal.core.signing.class_checks import check_classes
 from services.portal.core.signing.election_checks import check_elections, check_kept_grants
 from services.portal.core.signing.empty_acts import check_blank_votes, check_protests
 from services.portal.core.signing.exemption_checks import check_exemptions
-from services.portal.core.signing.findings import Finding, Findings, Information
+from services.portal.core.signing.findings import Finding, Findings
+from services.portal.core.signing.outdated_closing import check_first_closing
 from services.portal.core.signing.report_checks import check_closing, check_reports
 from services.portal.core.signing.revived_extensions import check_extensions
-from services.portal.core.signing.salary_warnings import salary_warnings
+from services.portal.core.signing.salary_checks import check_salaries
 from services.portal.core.signing.timing_checks import (
     check_conference_timing,
     check_first_years,
@@ -38,9 +40,11 @@ _CHECKS: Final[Sequence[Check]] = (
     check_reports,
     check_protests,
     check_closing,
+    check_first_closing,
     check_conference_timing,
     check_blank_votes,
-    lambda *reviewed: map(Information, salary_warnings(*reviewed)),
+    check_awards,
+    check_salaries,
 )
 
 

@@ -14,6 +14,7 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.reporting.projections.awards.award_queries import Awards, read_awards
 from services.reporting.projections.awards.council_results import read_council_results
+from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.rulebook.issuers import awarding_bodies_by_title
 from services.reporting.projections.voting.outdated import outdated_results
@@ -40,6 +41,7 @@ def _page_data(read: ReadSnapshot, cycle: str) -> dict[str, object]:
     return {
         "awards": awards,
         "outdated_awards": [row for row in awards.rows if (row.unit, row.award) in marked],
+        "rejection_of": read_award_progress(read, cycle).facts.rejection,
         "commendations": list_commendations(read, cycle),
         "council_results": read_council_results(read, cycle),
         "conferred_by": awarding_bodies_by_title(read, cycle),

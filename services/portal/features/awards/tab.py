@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, cast
 
 from services.ballots import queries as ballots
-from services.portal.core.rendering.fragments import separated
+from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.core.signing.findings import Question
-from services.portal.core.signing.salary_warnings import salary_requests
 from services.portal.core.workspace.cells import (
     Cell,
     Heading,
@@ -30,6 +29,7 @@ from services.portal.features.awards.submission_cells import (
 )
 from thidua.clock import start_of_local_day
 from thidua.contracts import ballots as b
+from thidua.contracts import units as u
 from thidua.refusals import Code
 from thidua.words.codes import Word
 
@@ -73,13 +73,35 @@ class _Decision:
             f"{year.formatter.name(unit)}, {_title_name(year, title)}: {x}" for x in _labels(year)
         ]
         cell = partial(year.cell, lock_reason=lock, recorded_item=old)
-        self.cells = number, day, file = [
+        self.cells = [
             cell(f"{key}/so", "line", labels[0], data and data.decision),
             cell(f"{key}/ngay", "day", labels[1], data and data.decided_on),
             cell(f"{key}/tep", "file", labels[2], stored_file(data.document if data else None)),
         ]
-        self.day: date | None = day.value
+        self._key, self._reward_label = f"{key}/tien", labels[3]
+        day = self.cells[1]
+        is_dated_anew = day.is_changed and day.value and year.is_authority
+        missing = unrecorded_salary(year.registry.salaries, day.value) if is_dated_anew else None
+        self._salary = missing.event if missing else None
+
+    def salary_facts(self) -> Iterator[Fact]:
+        """Yield the statutory base salary of the decision's day, if the log lacks it."""
+        if self._salary is not None:
+            yield Fact([self.cells[1]], u.BaseSalarySet, AUTHORITY, dict(self._salary))
+
+    def declare_reward(
+        self, year: YearEditor, before: ballots.YearEndState, state: ballots.YearEndState
+    ) -> None:
+        """Declare the reward, given the states *before* and after the draft's base salaries."""
+        number, day, file = self.cells
+        unit, title = self._item["unit"], self._item["award"]
+        old = number.recorded_item
+        data = cast("b.AwardDecidedV2", old.data) if old else None
+        is_edited = number.is_changed or day.is_changed or file.is_changed
         due = day.value and (state.reward(title, day.value) or 0)
+        if data and not is_edited and before.reward(title, data.decided_on) == data.reward:
+            # Another award's salary outdates this one, but only the user corrects it.
+            due = data.reward
         # The judge accepts no correction of an award that has ended or lost its proposal or its title; that is marked instead.
         has_title = year.regulation and any(one.code == title for one in year.regulation.titles)
         is_fixed = old is not None and not (
@@ -90,10 +112,15 @@ class _Decision:
             value=data.reward if data and is_fixed else due,
         )
         self.reward = year.copied_cell(
-            f"{key}/tien", "whole", labels[3], data and data.reward, lock, source, recorded_item=old
+            self._key,
+            "whole",
+            self._reward_label,
+            data and data.reward,
+            year.lock_reason(AUTHORITY),
+            source,
+            recorded_item=old,
         )
         # Nor does it accept a changed decision with another amount.
-        is_edited = number.is_changed or day.is_changed or file.is_changed
         self.amount: int | None = (
             due if is_edited and not self.reward.is_changed else self.reward.value
         )
@@ -152,6 +179,10 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     decided = ((old.data.unit, old.data.award) for old in year.recorded.all(b.AwardDecidedV2))
     awards = dict.fromkeys((*proposed, *(award for award in decided if award in state.awards)))
     decisions = {award: _Decision(year, state, *award) for award in awards}
+    yield Part("salaries", lambda: [fact for x in decisions.values() for fact in x.salary_facts()])
+    priced = _state(year)
+    for decision in decisions.values():
+        decision.declare_reward(year, state, priced)
     yield from (Part(f"decision {award}", one.facts) for award, one in decisions.items())
     yield Part(
         tables=lambda: [_dossier_table(year, dossiers), _decision_table(year, decisions)],
@@ -251,9 +282,7 @@ def _decision_table(year: YearEditor, decisions: Mapping[tuple[str, str], _Decis
         year.desk_url(f"ho-so/{year.cycle}"),
     )
     links = [link] if year.is_authority else []
-    days = [decision.day or year.today for decision in decisions.values()]
-    note = separated(salary_requests(year.request, year.registry, days), " ")
-    return Table(t("Quyết định khen thưởng", "Decisions"), rows, [headings], note, links=links)
+    return Table(t("Quyết định khen thưởng", "Decisions"), rows, [headings], links=links)
 
 
 TAB: Final = Tab("khen-thuong", _parts)

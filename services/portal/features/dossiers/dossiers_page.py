@@ -93,7 +93,7 @@ class _DossierPages(DeskPages):
                     (
                         item
                         for item in find_batches(open_tasks)
-                        if item.name == f"award-decided.{subject.year}"
+                        if item.name.startswith(f"award-decided.{subject.year}.")
                     ),
                     None,
                 ),

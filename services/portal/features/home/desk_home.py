@@ -14,6 +14,7 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
+from services.portal.core.signing.outdated_closing import years_awaiting_activation
 from services.portal.features.evidence.missing_files import missing_files
 from services.portal.features.home.cluster_overview import (
     OverviewCache,
@@ -181,6 +182,9 @@ class _HomePages(DeskPages):
                 find_invitations(request.read, request.now, authority=code, status="pending")
             ),
             changes=pending_rule_changes(request.ledger),
+            awaiting_activation=years_awaiting_activation(request)
+            if code == request.ledger.root_authority
+            else [],
             may_record_restore=code == request.ledger.root_authority,
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
         )

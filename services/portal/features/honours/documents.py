@@ -519,7 +519,6 @@ class Papers:
         else:
             yield a.Paragraph(f"Khen thưởng các {who} {merit}:", "Điều 1.")
             yield a.BulletList(tuple(f"Tặng {_counted(title, rows)}" for title, rows in self._own))
-        yield from self._salary_notice()
         yield a.Paragraph(
             f"Tiền thưởng tính theo mức lương cơ sở {self._money(sitting.salary)} đồng, chi từ quỹ thi đua, khen thưởng của cơ quan:",
             "Điều 2.",
@@ -594,11 +593,6 @@ class Papers:
             has_grounds=True,
         )
 
-    def _salary_notice(self) -> Iterator[a.Block]:
-        missing = self._sitting.unrecorded_salary
-        if missing and not self._sitting.is_signed:
-            yield a.DraftingInstruction(missing.warning.vi)
-
     def _payments(self) -> Iterator[a.Block]:
         sitting, day = self._sitting, self._sitting.details.day
         paid = sorted(
@@ -628,7 +622,6 @@ class Papers:
         yield self._letterhead("", self._details.day("ngay", "Ngày lập"))
         yield a.DRAFT_NOTICE
         yield a.Title("DANH SÁCH", f"Chi tiền thưởng năm {self._year}")
-        yield from self._salary_notice()
         yield from self._correction_note()
         yield a.Table(
             "",

@@ -330,9 +330,11 @@ class _HonourPages(DeskPages):
     def _plan(
         sitting: Sitting, decision: u.HonoursDecidedV2, plan: EventBatchPlan
     ) -> list[Problem]:
-        """Add the rules, if they are new, and the decision or its correction. Return why that would be refused."""
+        """Add the salary and the rules, if they are new, and the decision or its correction. Return why that would be refused."""
         registry, signed, refused = sitting.registry, sitting.signed, None
-        if sitting.has_new_rules:
+        if sitting.salary_choice and (salary := sitting.salary_choice.event):
+            refused = plan.add(registry.authority, salary, occasion=str(plan.ledger.position))
+        if refused is None and sitting.has_new_rules:
             refused = plan.add(registry.authority, taken_by(sitting.rules, sitting.version))
         # The reason is public, so it is not typed: it could name a person.
         reason = signed and (

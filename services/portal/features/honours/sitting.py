@@ -30,8 +30,6 @@ from services.portal.core.documents.details import Details
 from services.portal.core.documents.letterheads import complete_number
 from services.portal.core.documents.signers import symbol_by_name
 from services.portal.core.field_names import with_fields
-from services.portal.core.ledger.base_salary import UnrecordedSalary, unrecorded_salary
-from services.portal.core.signing.salary_warnings import salary_requests
 from services.portal.core.tables.account import Account
 from services.portal.core.tables.cells import Problem
 from services.portal.features.honours.details import LABELS, DecisionDetails, plain, stored_details
@@ -41,6 +39,7 @@ from services.portal.features.honours.layout import (
     year_options,
 )
 from services.portal.features.honours.reading import Reading, find_staff_tables, listed_persons
+from services.portal.features.honours.salary_choice import choose_salary
 from services.portal.features.honours.workbook import write_workbook
 from services.portal.features.honours.year_decisions import YearDecisions, certified_titles
 from services.portal.features.rulebook.honour_rules import honour_rules_for
@@ -362,20 +361,18 @@ class Sitting:
         typed_symbol = plain(self._paper_details.typed.get(f"ky-hieu/{self.office}", ""))
         if texts["number"] and (symbol := typed_symbol or self.usual_symbol):
             texts["number"] = plain(complete_number(texts["number"], f"QĐ-{symbol}"))
-        if self.recorded_salary:
+        self.salary_choice = choose_salary(
+            self.request.code, self.registry, day, self.signed, self.account.answers
+        )
+        if self.salary_choice:
+            texts["salary"] = display_number(self.salary_choice.amount)
+        elif self.recorded_salary:
             texts["salary"] = display_number(self.recorded_salary)
         self.salary = self.details.whole("salary") or 0
 
-    @property
-    def unrecorded_salary(self) -> UnrecordedSalary | None:
-        return unrecorded_salary(self.registry.salaries, self._likely_day)
-
-    def salary_requests(self) -> list[str]:
-        return list(salary_requests(self.request, self.registry, [self._likely_day]))
-
     def _note_salary(self) -> None:
         statutory = law.salary(self._likely_day)
-        if statutory and self.salary != statutory.amount and not self.unrecorded_salary:
+        if statutory and self.salary != statutory.amount and not self.salary_choice:
             used, amount = display_number(self.salary), display_number(statutory.amount)
             self.account.note(
                 f"Tiền thưởng đang tính theo lương cơ sở {used} đồng, nhưng theo {statutory.basis} là {amount} đồng.",
@@ -506,6 +503,8 @@ class Sitting:
                     f"It must lie between 1 January {self.year} and today.",
                 ),
             )
+        if self.salary_choice and (fault := self.salary_choice.fault):
+            yield "salary", fault
         if not self.salary:
             yield (
                 "salary",

@@ -8,13 +8,12 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter, Request, Response
 
 from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
+from services.portal.core.ledger.activation import pending_activations
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from thidua._release import development_warning
-from thidua.contracts import SERVICES
-from thidua.contracts.units import JudgeActivatedV2
-from thidua.deciding.judge_versions import CHANGES, NEWEST
+from thidua.deciding.judge_versions import CHANGES
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
@@ -25,18 +24,9 @@ if TYPE_CHECKING:
 _PATH: Final = "phien-ban"
 
 
-def _pending_version_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
-    active = ledger.registry(ledger.root_authority).judges
-    return [
-        JudgeActivatedV2(service=service, version=version, at_once=True)
-        for service in SERVICES
-        for version in range(active.get(service, 1) + 1, NEWEST + 1)
-    ]
-
-
 def pending_rule_changes(ledger: Ledger) -> list[Bilingual]:
     """Return the changes in each version of the decision rules that some service has not activated yet, newest first."""
-    versions = {activation.version for activation in _pending_version_activations(ledger)}
+    versions = {activation.version for activation in pending_activations(ledger)}
     return [change for version in sorted(versions, reverse=True) for change in CHANGES[version]]
 
 
@@ -68,7 +58,7 @@ class _UpgradePages(DeskPages):
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             ledger, problem = request.ledger, None
-            if review and (activations := _pending_version_activations(ledger)):
+            if review and (activations := pending_activations(ledger)):
                 plan = EventBatchPlan(request)
                 refused = next(filter(None, (plan.add(code, data) for data in activations)), None)
                 if refused is None:

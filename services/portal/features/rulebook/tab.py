@@ -9,6 +9,7 @@ from services.portal.core.workspace.cells import fields
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact
 from services.portal.core.workspace.tabs import Part, Tab
+from services.portal.features.rulebook.activation_cell import ActivationCell
 from services.portal.features.rulebook.basis import Basis
 from services.portal.features.rulebook.class_cells import ClassCells
 from services.portal.features.rulebook.member_table import member_part
@@ -30,6 +31,8 @@ if TYPE_CHECKING:
 def _parts(year: YearEditor) -> Iterator[Part]:
     """Yield the parts in the order that the judges need, each with the place at which a reader expects it."""
     basis = Basis(year)
+    activation = ActivationCell(year, is_opening=basis.is_starting and not year.frame.opened)
+    yield Part("activation", activation.facts, activation.tables, order=-1)
     organisation = OrganisationCells(year, basis)
     yield Part("organisation", organisation.facts, lambda: organisation.tables(year), order=1)
     yield Part(terms=organisation.terms(year))
@@ -58,6 +61,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         lambda: classes.tables(year),
         order=2,
     )
+    # An earlier error would keep the year closed, and so hide the cells that need it open.
+    activation.require(year)
 
 
 def _opening(year: YearEditor, basis: Basis) -> Part:

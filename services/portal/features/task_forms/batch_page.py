@@ -19,50 +19,33 @@ from services.portal.core.desk.request_context import (
     read_form,
     submission_time,
 )
-from services.portal.core.forms.field_specs import FieldSpec
 from services.portal.core.forms.form_parsing import FieldError, format_input
 from services.portal.core.forms.forms import FormBuilder, iter_field_labels
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
+from services.portal.core.signing.activation_question import ACTIVATION_FIELD
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import event_title, render_batch_review
-from services.portal.core.signing.batches import (
-    add_tasks,
-    are_tasks_selected_by_default,
-    find_batch,
-    tasks_outside_clusters,
-    tasks_that_would_be_accepted,
-)
-from services.portal.features.registry.pickers import registry_search_urls
+from services.portal.core.signing.batches import add_tasks, find_batch
+from services.portal.core.signing.law_in_force import add_preceding_events, question_of_form
+from services.portal.features.task_forms.batch_rows import describe_task, owed_tasks
 from thidua.clock import format_instant
-from thidua.contracts.units import CycleOpened
-from thidua.words.fields import FieldWords
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
     from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.renderer import Renderer
     from services.portal.core.signing.batches import Batch
+    from thidua.deciding import Refused
 
 PATH: Final = "/{code}/cung-luc/{group}"
 SELECTION_FIELD: Final = "viec"
-_EXCLUSION: Final = FieldSpec(
-    "tru-cum",
-    "picks",
-    FieldWords(
-        "Áp dụng cho mọi cụm đang chờ, trừ",
-        "For all waiting clusters, except",
-        "Trang sau liệt kê đầy đủ các việc để xem lại trước khi ký.",
-        "The next page lists every item for review before you sign.",
-        known="cluster",
-    ),
-    required=False,
-)
-GroupName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9]{4}$")]
+GroupName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9]{4}(\.[A-Z0-9-]{2,16})?$")]
 
 
 def batch_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
@@ -82,10 +65,8 @@ class _BatchPages(DeskPages):
         """Render the shared fields and the list of tasks to select from."""
         with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
-            by_exclusion = are_tasks_selected_by_default(context.ledger, code, group)
-            # A form that lists no tasks only needs to know that there are several.
-            selected = _find_batch(context, group, limit=2 if by_exclusion else None)
-            picked = tasks_that_would_be_accepted(context.ledger, selected, context.now)
+            selected = _find_batch(context, group)
+            picked = owed_tasks(context, selected)
             return self._render_form(
                 context, selected, initial_input(context.ledger, selected.tasks[0]), picked
             )
@@ -99,9 +80,6 @@ class _BatchPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
             group, picked = _find_batch(context, name), set(typed.get(SELECTION_FIELD, ()))
-            if are_tasks_selected_by_default(context.ledger, code, name):
-                excluded = typed.get(_EXCLUSION.name, ())
-                picked = set(tasks_outside_clusters(context.ledger, group, excluded, context.now))
             at = submission_time(context, typed)
             if isinstance(at, FieldError):
                 return self._render_form(context, group, typed, picked, (at,))
@@ -113,16 +91,8 @@ class _BatchPages(DeskPages):
                 )
                 return self._render_form(context, group, typed, picked, (empty_selection,))
             plan = EventBatchPlan(context, at)
-            result = add_tasks(plan, group, picked, typed)
-            if result.faults:
-                return self._render_form(context, group, typed, picked, result.faults)
-            if result.refused_task is not None and result.refused is not None:
-                refused = {"code": result.refused.code, "facts": result.refused.facts}
-                detail = context.formatter.explain_refusal(refused)["detail"]
-                title = task_title(result.refused_task, context.display_names(result.refused_task))
-                message = f"{title}: {detail}"
-                fault = FieldError(SELECTION_FIELD, message, message, result.refused.code)
-                return self._render_form(context, group, typed, picked, (fault,))
+            if faults := _plan_batch(context, plan, group, picked, typed):
+                return self._render_form(context, group, typed, picked, faults)
             title = event_title(group.tasks[0].offer.data.TYPE, self.language)
             return render_batch_review(
                 self,
@@ -154,11 +124,7 @@ class _BatchPages(DeskPages):
             names.hidden_fields,
             own=names.use_cluster_terms,
             years=lambda: names.year_options(group.tasks[0]),
-            search_urls={
-                "cluster": registry_search_urls(context.formatter.root, context.code)["cluster"]
-            },
         )
-        by_exclusion = are_tasks_selected_by_default(context.ledger, context.code, group.name)
         fields = builder.build_fields(input_field_specs(group.tasks[0]))
         field_labels = dict(iter_field_labels(fields))
         response = self.render_page(
@@ -170,19 +136,10 @@ class _BatchPages(DeskPages):
             title=event_title(group.tasks[0].offer.data.TYPE, self.language),
             group=group,
             is_again=BACK_TO_FORM_FIELD in typed,
-            tasks=[
-                (
-                    task,
-                    # The title of a year's opening names only the year, which all the tasks share.
-                    context.formatter.cycle_name(task.offer.subject)
-                    if task.event_name == CycleOpened.word()
-                    else task_title(task, context.display_names(task)).partition(": ")[2],
-                    task.name in picked,
-                )
-                for task in group.tasks
-                if not by_exclusion
-            ],
-            exclusion=builder.build_field(_EXCLUSION, _EXCLUSION.name) if by_exclusion else None,
+            rows=[describe_task(context, task) for task in group.tasks],
+            picked=picked,
+            activation=question_of_form(context, group.tasks[0]),
+            activation_answer=typed.get(ACTIVATION_FIELD, ()),
             now=context.now,
             fields=fields,
             faults=errors,
@@ -197,8 +154,35 @@ class _BatchPages(DeskPages):
         return response
 
 
-def _find_batch(context: DeskRequest, name: str, limit: int | None = None) -> Batch:
+def _find_batch(context: DeskRequest, name: str) -> Batch:
     group: Batch = require_found(
-        find_batch(context.ledger, context.source, context.now, name, limit), name
+        find_batch(context.ledger, context.source, context.now, name), name
     )
     return group
+
+
+def _plan_batch(
+    context: DeskRequest,
+    plan: EventBatchPlan,
+    group: Batch,
+    picked: Collection[str],
+    typed: FormInput,
+) -> tuple[FieldError, ...]:
+    """Add the picked tasks to *plan*, and return the form's errors."""
+    # All tasks share the fields on which the preceding events depend.
+    obstacle = add_preceding_events(context, plan, group.tasks[0], typed)
+    if isinstance(obstacle, FieldError):
+        return (obstacle,)
+    if obstacle is not None:
+        return (_refusal_error(context, group.tasks[0], obstacle),)
+    result = add_tasks(plan, group, picked, typed)
+    if result.refused_task is not None and result.refused is not None:
+        return (_refusal_error(context, result.refused_task, result.refused),)
+    return result.faults
+
+
+def _refusal_error(context: DeskRequest, task: Task, refused: Refused) -> FieldError:
+    problem = {"code": refused.code, "facts": refused.facts}
+    detail = context.formatter.explain_refusal(problem, task.offer.subject)["detail"]
+    message = f"{task_title(task, context.display_names(task))}: {detail}"
+    return FieldError(SELECTION_FIELD, message, message, refused.code)

@@ -14,6 +14,7 @@ from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, DRAFT_
 from services.portal.core.desk.tasks import task_name
 from services.portal.core.forms.draft_changes import PREVIOUS_INPUT_FIELD
 from services.portal.core.forms.form_parsing import PENDING_FILE_PREFIX, file_names, row_keys
+from services.portal.core.signing.activation_question import ACTIVATION_FIELD
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
 from services.reporting.projections.rulebook.rules import find_rulebook
 from thidua.contracts import EventData
@@ -33,7 +34,14 @@ if TYPE_CHECKING:
 LEFTOVERS_FIELD: Final = "con-lai"
 """The form field that carries the labelled texts that no longer fit, until the user discards them."""
 _CONTROL_FIELDS: Final = frozenset(
-    {BACK_TO_FORM_FIELD, PREVIOUS_INPUT_FIELD, SANDBOX_TIME, DRAFT_FIELD, LEFTOVERS_FIELD}
+    {
+        BACK_TO_FORM_FIELD,
+        PREVIOUS_INPUT_FIELD,
+        SANDBOX_TIME,
+        DRAFT_FIELD,
+        LEFTOVERS_FIELD,
+        ACTIVATION_FIELD,
+    }
 )
 _VERSION_FIELDS: Final = ("rulebook", "ranking", "version")
 _NUMBERED_DOCUMENTS: Final = frozenset({RulebookAdoptedV5.word(), PledgeDraftedV3.word()})

@@ -41,6 +41,11 @@ from services.portal.core.forms.form_parsing import (
 from services.portal.core.forms.forms import FormBuilder, iter_field_labels
 from services.portal.core.forms.record_source import STATED, source_field_for_refusal
 from services.portal.core.rendering import parameters as given
+from services.portal.core.signing.activation_question import ACTIVATION_FIELD
+from services.portal.core.signing.batch_plan import EventBatchPlan
+from services.portal.core.signing.batch_review import render_batch_review
+from services.portal.core.signing.batches import add_form_event
+from services.portal.core.signing.law_in_force import add_preceding_events, question_of_form
 from services.portal.features.corrections.blocking_entries import find_blocking_entry
 from services.portal.features.corrections.remedies import (
     find_blocking_refusal,
@@ -213,11 +218,26 @@ class _FormPages(DeskPages):
     def _validate_and_render(
         self, desk_request: DeskRequest, task: Task, typed: FormInput, at: datetime
     ) -> Response:
-        filled = validate_form(desk_request.ledger, task, typed, at)
-        if faults := filled.faults or one_group_faults(typed):
+        plan = EventBatchPlan(desk_request, at)
+        obstacle = add_preceding_events(desk_request, plan, task, typed)
+        filled = validate_form(plan.ledger, task, typed, at)
+        faults = filled.faults or one_group_faults(typed)
+        if isinstance(obstacle, FieldError):
+            return self._render_form(desk_request, task, typed, (*faults, obstacle))
+        if faults:
             return self._render_form(desk_request, task, typed, faults)
         if filled.refusal is not None:
             return self._render_refusal(desk_request, task, typed, filled)
+        if plan.events and filled.event and obstacle is None:
+            obstacle = add_form_event(plan, filled.event)
+        if obstacle is not None:
+            problem = _describe_refusal(desk_request, task, obstacle)
+            return self._render_form(desk_request, task, typed, problem=problem)
+        if plan.events:
+            title = task_title(task, desk_request.display_names(task))
+            return render_batch_review(
+                self, desk_request, plan, title=title, back=task.name, typed=typed
+            )
         review = render_review(self, desk_request, task, typed, filled, at)
         return review or self._render_form(desk_request, task, typed)
 
@@ -294,6 +314,8 @@ class _FormPages(DeskPages):
             now=desk_request.now,
             fields=fields,
             early=early_notice(desk_request, task),
+            activation=question_of_form(desk_request, task),
+            activation_answer=typed.get(ACTIVATION_FIELD, ()),
             more=more,
             is_again=BACK_TO_FORM_FIELD in typed,
             faults=errors,

@@ -19,6 +19,7 @@ from tests.portal.features.workspace.office import CYCLE, RANKED, THIS_YEAR, new
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.clock import LAST_YEAR
 from thidua.contracts import ballots as b
+from thidua.deciding.judge_versions import NEWEST
 
 
 @pytest.fixture
@@ -90,6 +91,19 @@ async def test_an_older_log_waits_for_the_timer_and_offers_the_new_rules(tmp_pat
     text = await shown(chair)
     assert "Đang chờ: giờ đóng" in text
     assert "áp dụng quy tắc mới" in text
+
+
+@pytest.mark.parametrize(("answer", "version"), [("ap-dung", NEWEST), ("giu-nguyen", 8)])
+async def test_opening_the_next_year_asks_whether_to_activate_the_newest_rules(
+    tmp_path, answer, version
+):
+    authority = await ranked_cluster(tmp_path, judge_version=8)
+    await take(authority.unit("AA"))
+    basis = {"basis": "Kế hoạch số 3/KH-UBND"}
+    assert "Người kiểm tra sổ phải cập nhật" in await shown(authority)
+    assert (await plan(authority, basis))["field"] == "phien-ban"
+    assert "cycle-opened" in await take(authority, basis | {"phien-ban": answer})
+    assert authority.desk.ledger.judge_version == version
 
 
 async def test_a_postponed_pledge_is_signed_after_the_closing(authority):

@@ -65,20 +65,13 @@ def test_a_form_lists_only_the_chosen_unit_and_keeps_it_after_an_error(desk):
     assert chosen == ["Cụm 9", "Phường 7"]
 
 
-def test_a_batch_for_many_clusters_covers_all_but_the_excluded_ones(desk):
-    year = this_year()
-    path = f"{HOME}/cung-luc/cycle-opened.{year}"
-    assert not screen(desk, path).tree.xpath("//input[@name='viec']")
-
-    def submit(excluded):
-        return httpx.post(desk.url(path), data={"basis": "KH 1", "tru-cum": excluded}, timeout=60)
-
-    review = submit(["C2", "C31"])
+def test_a_batch_for_many_clusters_lists_each_of_them(desk):
+    path = f"{HOME}/cung-luc/cycle-opened.{this_year()}"
+    names = screen(desk, path).tree.xpath("//input[@name='viec']/@value")
+    assert len(names) == COUNT
+    review = httpx.post(desk.url(path), data={"basis": "KH 1", "viec": names[1:]}, timeout=60)
     assert "năm thi đua là năm dương lịch" in Screen(review).text
-    assert [event["subject"] for event in events(review.text)] == [
-        f"{AUTHORITY}/C{number}/{year}" for number in (1, *range(3, COUNT))
-    ]
-    assert "ít nhất một việc" in submit([f"C{n}" for n in range(1, COUNT + 1)]).text
+    assert len(events(review.text)) == COUNT - 1
     assert httpx.get(desk.url(f"{HOME}/cung-luc/cycle-opened.0000")).status_code == 404
 
 

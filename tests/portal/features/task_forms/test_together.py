@@ -33,7 +33,7 @@ async def visitor(council_over: OpenDesk) -> AsyncIterator[httpx.AsyncClient]:
 def picked(page: str) -> dict[str, str]:
     """What is ticked in the form, by name."""
     found = re.findall(r'name="viec"\s+value="([^"]+)" checked> ([^<]+)', page)
-    return {name: called.strip() for name, called in found}
+    return {name: called.partition(" · ")[0] for name, called in found}
 
 
 async def test_number_and_day_of_a_decision_are_asked_once_for_all_units(

@@ -22,6 +22,8 @@ from thidua.signing import Algorithm, SigningKey, possession_proof
 CYCLE = f"{AUTHORITY}/K1/{LAST_YEAR}"
 UNITS = ("AA", "BB", "CC", "DD")
 ANSWERS = {"ky/ly-do": "Gõ nhầm so với bản giấy", "ky/nguon": "Biên bản số 5/BB-KTĐ"}
+KEEPS_VERSION = {"ky/phien-ban": "giu-nguyen"}
+"""The answer with which a log on an older judge version opens a year."""
 THIS_YEAR = f"{AUTHORITY}/K1/{LAST_YEAR + 1}"
 
 
@@ -179,7 +181,7 @@ class Office:
 
     async def plan(self, draft, cycle=CYCLE):
         """Return the events of a draft, and the draft from which an interrupted batch resumes."""
-        answer = (await self.post("/ky", ANSWERS | dict(draft), cycle)).json()
+        answer = (await self.post("/ky", ANSWERS | KEEPS_VERSION | dict(draft), cycle)).json()
         assert answer["events"] is not None, await self.obstacles(draft, cycle)
         return answer["events"], parse_draft(answer["draft"])
 

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, assert_never, cast
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
+from services.portal.core.signing.activation_question import ACTIVATION_FIELD, activation_question
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.conference.steps.meeting import links_to_presiding
 from services.portal.features.conference.steps.step import Step
@@ -48,13 +49,20 @@ def year_opening_step(screen: Screen) -> Step:
         notes.append(f"{hint}: {screen.year.regulation.basis}")
     label = t("Văn bản căn cứ", "Legal basis")
     basis = screen.cell("basis", "line", label, regulation and regulation.basis)
+    required, activations, choice = [basis], [], None
+    if question := activation_question(screen.request):
+        choice = screen.cell(ACTIVATION_FIELD, "choice", question.label, options=question.options)
+        required.append(choice)
+        notes += question.notes
+        activations = [screen.act(type(x), **dict(x)) for x in question.events_for(choice.value)]
     return Step(
         name="next year",
         title=f"{t('Mở năm', 'Open')} {screen.year.formatter.year(screen.next_year.year)}",
         notes=notes,
         button=t("Ký và mở năm", "Sign and open the year"),
         fields=[basis],
-        facts=[screen.act(u.CycleOpened, basis, basis=basis.value)],
+        decision=choice,
+        facts=[*activations, screen.act(u.CycleOpened, *required, basis=basis.value)],
         is_next_year=True,
         other_links=links_to_presiding(screen),
     )

@@ -1,4 +1,4 @@
-"""What every review says about the base salary: that a reward uses an old one, or which rewards a new one outdates."""
+"""What every review says about the base salary: which one the rewards use, and which signed rewards a new one outdates."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from services.portal.core.desk.tasks import task_name
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
+from services.portal.core.signing.findings import Information
 from services.reporting.projections.awards.award_queries import rewards_in_force
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import BaseSalarySet
-from thidua.deciding.frozen import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -24,51 +24,50 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Registry
 
 
-def salary_warnings(
+def check_salaries(
     request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
-) -> Iterator[str]:
-    """Yield the warnings for the events in *envelopes*, which lead to the state *after*."""
+) -> Iterator[Information]:
+    """Yield what to say of the events in *envelopes*, which lead to the state *after*."""
     days: dict[str, set[date]] = {}
     for envelope in envelopes:
-        paid_on = days.setdefault(parse_subject(envelope["subject"]).authority, set())
-        if dumped_event_field(envelope["data"], "reward"):
-            paid_on.add(date.fromisoformat(envelope["data"]["decided_on"]))
-    for authority, paid_on in days.items():
+        decided_on = days.setdefault(parse_subject(envelope["subject"]).authority, set())
+        if dumped_event_field(envelope["data"], "reward") is not None:
+            decided_on.add(date.fromisoformat(envelope["data"]["decided_on"]))
+    for authority, decided_on in days.items():
+        before = request.ledger.registry(authority)
         registry = after.registry(authority)
-        yield from salary_requests(request, registry, sorted(paid_on))
-        if repriced := _repriced_rewards(request, request.ledger.registry(authority), registry):
-            yield repriced
+        found = (unrecorded_salary(before.salaries, day) for day in sorted(decided_on))
+        for missing in dict.fromkeys(filter(None, found)):
+            if registry.salary(missing.statutory.since) == missing.statutory.amount:
+                yield Information(_recorded_along(request, missing))
+            else:
+                kept = request.formatter.t(
+                    "Quyết định này tính theo mức đang ghi trong sổ.",
+                    "This decision uses the recorded amount.",
+                )
+                yield Information(f"{request.formatter.t(*missing.description[:2])} {kept}")
+        if repriced := _repriced_rewards(request, before, registry):
+            yield Information(repriced)
 
 
-def salary_requests(
-    request: DeskRequest, registry: Registry, days: Sequence[date]
-) -> Iterator[str]:
-    """Ask for each statutory salary that *registry* lacks for decisions of these *days*."""
-    found = (unrecorded_salary(registry.salaries, day) for day in days)
-    for missing in dict.fromkeys(filter(None, found)):
-        yield _request_to_record(request, registry, missing)
-
-
-def _request_to_record(request: DeskRequest, registry: Registry, missing: UnrecordedSalary) -> str:
+def _recorded_along(request: DeskRequest, missing: UnrecordedSalary) -> str:
     formatter = request.formatter
-    warning = formatter.t(missing.warning.vi, missing.warning.en)
-    if request.source != f"/authorities/{registry.authority}":
-        return warning
-    salaries = (*registry.salaries, (missing.statutory.since, missing.statutory.amount))
-    after = replace(registry, salaries=tuple(sorted(salaries)))
-    form = task_name(BaseSalarySet.word(), registry.authority, {})
+    effect = formatter.t(
+        " Lần ký này ghi mức mới vào sổ và tính tiền thưởng theo mức đó. Nếu không áp dụng mức mới, trước khi ký hãy ",
+        " This signature records the new amount, and the rewards follow it. To decline it, first ",
+    )
+    form = task_name(BaseSalarySet.word(), request.code, {})
     # Leaving the page of staff titles would lose the user's work.
     link = element(
         "a",
-        formatter.t("Ghi mức lương cơ sở mới", "Record the new base salary"),
+        formatter.t(
+            "ghi mức của cơ quan từ ngày đó (mở thẻ mới)",
+            "record your own amount from that date (in a new tab)",
+        ),
         href=f"{formatter.root}{ROOT}/{request.code}/{form}",
         target="_blank",
     )
-    then = formatter.t(
-        " (mở thẻ mới), rồi xem lại quyết định. ",
-        " (in a new tab), then review the decision again. ",
-    )
-    return join(warning, " ", link, then, _repriced_rewards(request, registry, after))
+    return join(formatter.t(*missing.description[:2]), effect, link, ".")
 
 
 def _repriced_rewards(request: DeskRequest, before: Registry, after: Registry) -> str:

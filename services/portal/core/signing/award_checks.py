@@ -1,0 +1,82 @@
+"""The check of new awards against what the appraisal, the council and the authority have recorded."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from services.ballots import queries as ballots
+from services.portal.core.signing.findings import Obstacle, Question
+from services.reporting.projections.rulebook.issuers import find_issuer
+from thidua.contracts import CONTRACTS
+from thidua.contracts.ballots import AwardDecided
+from thidua.deciding.registry import regulation_in_force
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+    from services.portal.core.signing.findings import Finding
+    from thidua.deciding._awards import Rejection
+
+_REMEDIES: Final[Mapping[Rejection, Word]] = {
+    "appraisal": Word(
+        "Nếu kết quả thẩm định ghi sai, hãy đính chính kết quả đó trước; nếu không, hãy bỏ đơn vị khỏi quyết định.",
+        "If the appraisal is wrong, correct it first. Otherwise leave the unit out of the decision.",
+    ),
+    "council": Word(
+        "Nếu số phiếu ghi sai hoặc Hội đồng đã bỏ phiếu lại, hãy đính chính hoặc ghi kết quả mới trước; nếu không, hãy bỏ đơn vị khỏi quyết định.",
+        "If the count is wrong or the council has voted again, correct it or record the new vote first. Otherwise leave the unit out of the decision.",
+    ),
+}
+
+
+def check_awards(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Finding]:
+    """Stop a new award that goes against a recorded rejection. The judge accepts it with a file."""
+    for envelope in envelopes:
+        is_award = issubclass(CONTRACTS[envelope["type"]].data, AwardDecided)
+        if is_award and not envelope.get("correction"):
+            data = envelope["data"]
+            yield from _check_award(
+                request, after, envelope["subject"], data["unit"], data["award"]
+            )
+
+
+def _check_award(
+    request: DeskRequest, after: Ledger, cycle: str, unit: str, title: str
+) -> Iterator[Finding]:
+    formatter = request.formatter.for_cycle(cycle)
+    t = formatter.t
+    award = f"{formatter.title_or_office_name(title)}, {formatter.name(unit)}"
+    if rejection := ballots.YearEndState(after.ballots, cycle, request.now).rejection(unit, title):
+        text = f"{award}: {formatter.label('award obstacle', rejection)}."
+        if _is_conferred_by_another_body(request, after, cycle, title):
+            answer = t(
+                "Cơ quan có thẩm quyền vẫn quyết định tặng, theo tệp đính kèm",
+                "The conferring body awarded it nevertheless, as the attached file shows",
+            )
+            yield Question(text, answer)
+        else:
+            yield Obstacle(f"{text} {t(*_REMEDIES[rejection][:2])}")
+    before = ballots.YearEndState(request.ledger.ballots, cycle, request.now)
+    if before.is_turned_down(unit, title):
+        earlier = t(
+            "trước đây đã bị từ chối, thu hồi hoặc thay bằng hình thức khác",
+            "this was refused, revoked or replaced earlier",
+        )
+        answer = t(
+            "Đây là quyết định mới, tặng hình thức này", "This is a new decision to award it"
+        )
+        yield Question(f"{award}: {earlier}.", answer)
+
+
+def _is_conferred_by_another_body(
+    request: DeskRequest, ledger: Ledger, cycle: str, code: str
+) -> bool:
+    frame = ledger.frame(cycle)
+    regulation = regulation_in_force(ledger.registry(frame.authority), frame)
+    titles = regulation.titles if regulation else ()
+    return any(find_issuer(request.read, cycle, one) for one in titles if one.code == code)

@@ -1,0 +1,102 @@
+"""First closings of scores whose ranking the newest judge version would compute differently."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from services.portal.core.desk.form_validation import UnsignedEvent
+from services.portal.core.desk.request_context import ROOT
+from services.portal.core.ledger.activation import pending_activations
+from services.portal.core.ledger.dry_run import try_event
+from services.portal.core.rendering.fragments import element, join
+from services.portal.core.signing.activation_question import running_years
+from services.portal.core.signing.findings import Obstacle
+from services.units import queries as units
+from thidua.clock import local_day, parse_instant
+from thidua.contracts.units import ScoringClosed
+from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.offers import hypothetical_event
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+    from datetime import datetime
+    from decimal import Decimal
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+
+
+def check_first_closing(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Obstacle]:
+    """Refuse a year's first ranking if only the log's older version gives it."""
+    closes = any(envelope["type"] == ScoringClosed.TYPE for envelope in envelopes)
+    if not closes or not pending_activations(after):
+        return
+    ledger = request.ledger
+    for envelope in envelopes:
+        event = UnsignedEvent(**{x: envelope[x] for x in UnsignedEvent._fields if x in envelope})
+        # Only a sandbox's form chooses its time.
+        at = parse_instant(envelope["time"]) if "time" in envelope else request.now
+        if event.type == ScoringClosed.TYPE and _would_differ(ledger, request.source, event, at):
+            yield Obstacle(_explain(request, event.subject))
+        ledger = _apply(ledger, request.source, event, at)
+
+
+def years_awaiting_activation(request: DeskRequest) -> list[str]:
+    """Return the cycles whose chair could close the scores now, if the desk did not refuse that."""
+    ledger = request.ledger
+    if not pending_activations(ledger):
+        return []
+    waiting = []
+    for cycle in running_years(request):
+        chair = ledger.officers(cycle, local_day(request.now)).chair
+        closing = UnsignedEvent(ScoringClosed.TYPE, cycle, {})
+        if chair and _would_differ(ledger, f"/units/{chair}", closing, request.now):
+            waiting.append(cycle)
+    return waiting
+
+
+def _would_differ(ledger: Ledger, source: str, closing: UnsignedEvent, at: datetime) -> bool:
+    cycle = closing.subject
+    if units.published_ranking(ledger.units, cycle) is not None:
+        return False
+    places = _places(_apply(ledger, source, closing, at), cycle)
+    if places is None:
+        return False
+    root = ledger.root_authority
+    activated = ledger.with_events_applied(
+        hypothetical_event(f"/authorities/{root}", root, at, data)
+        for data in pending_activations(ledger)
+    )
+    return places != _places(_apply(activated, source, closing, at), cycle)
+
+
+def _apply(ledger: Ledger, source: str, event: UnsignedEvent, at: datetime) -> Ledger:
+    data = event.parse_data()
+    return try_event(ledger, source, event.subject, data, at, **event.attributes()).ledger
+
+
+def _places(ledger: Ledger, cycle: str) -> dict[str, tuple[int, Decimal]] | None:
+    """Return each ranked unit's rank and total, or ``None`` without a ranking."""
+    ranking = units.published_ranking(ledger.units, cycle)
+    if ranking is None:
+        return None
+    return {row.unit: (row.rank, row.total) for row in ranking.rows}
+
+
+def _explain(request: DeskRequest, cycle: str) -> str:
+    formatter, ledger = request.formatter.for_cycle(cycle), request.ledger
+    name, founder = formatter.cycle_name(cycle), formatter.name(ledger.root_authority)
+    text = formatter.t(
+        f"Chưa chốt điểm được: theo phiên bản quy tắc {ledger.judge_version} mà sổ đang dùng, bảng xếp hạng khác với phiên bản {NEWEST} đã sửa lỗi. "
+        "Cơ quan lập sổ cần áp dụng quy tắc mới trước; điểm thì ký riêng được ngay.",
+        f"The scores cannot be closed yet: the log's judge version {ledger.judge_version} gives another ranking than the corrected version {NEWEST}. "
+        "The founding authority has to activate the new rules first. The scores alone can be signed now.",
+    )
+    link = element(
+        "a",
+        f"{formatter.t('Áp dụng quy tắc mới', 'Activate the new rules')} ({founder})",
+        href=f"{formatter.root}{ROOT}/{request.code}/phien-ban",
+    )
+    return join(name, ". ", text, " ", link)
