@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.signing.activation_question import ACTIVATION_FIELD, activation_question
@@ -28,9 +29,10 @@ class ActivationCell:
         self._changes = year.t("Những thay đổi", "What changes"), year.desk_url("phien-ban")
         if self._question:
             label, options = self._question.label, self._question.options
-            self._cell = year.cell(
+            cell = year.cell(
                 ACTIVATION_KEY, "choice", label, None, "", options=options, needs_event=False
             )
+            self._cell = year.declare(replace(cell, note=" ".join(self._question.notes)))
 
     def facts(self) -> Iterator[Fact]:
         if self._question:
@@ -40,8 +42,7 @@ class ActivationCell:
 
     def tables(self) -> Iterator[Table]:
         if self._question:
-            note = " ".join(self._question.notes)
-            yield fields(self._title, self._cell, note=note, links=[self._changes])
+            yield fields(self._title, self._cell, links=[self._changes])
 
     def require(self, year: YearEditor) -> None:
         if self._question:

@@ -12,10 +12,11 @@ from tests.portal.features.conference.hall import PLEDGE
 from tests.portal.features.hand_over.elected import NEXT, after_conference
 from tests.portal.features.hand_over.secretary import secretary
 from tests.portal.features.workspace.correcting.finished_year import votes
-from tests.portal.features.workspace.office import CYCLE, day, new_cluster, text_of
+from tests.portal.features.workspace.office import CYCLE, KEEPS_VERSION, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.support.clock import LAST_YEAR
 from thidua.contracts import units as u
+from thidua.deciding.judge_versions import NEWEST
 
 PAGE = f"{AUTHORITY}/ban-giao/{NEXT}"
 GRANT = {"ban-giao/nhap-thay": "yes"}
@@ -147,7 +148,16 @@ async def test_the_year_is_handed_over_where_the_role_cannot_be(tmp_path, reason
     page = await read(former, PAGE)
     assert "Chuyển vai trò thư ký" not in page
     assert ("Áp dụng quy tắc mới" in page) is (reason == "older rules")
-    assert (await hand_over(former, GRANT))[-2:] == ["cycle-opened", "recording-granted"]
+    events = await hand_over(former, GRANT | KEEPS_VERSION)
+    assert events[-2:] == ["cycle-opened", "recording-granted"]
+
+
+async def test_a_hand_over_that_opens_the_year_asks_whether_to_activate_the_newest_rules(tmp_path):
+    authority = await after_conference(tmp_path, judge_version=8)
+    assert "Người kiểm tra sổ phải cập nhật" in await read(authority, PAGE)
+    assert (await authority.client.post(f"/ban-lam-viec/{PAGE}", data=GRANT)).status_code == 422
+    assert "cycle-opened" in await hand_over(authority, GRANT | {"ky/phien-ban": "ap-dung"})
+    assert authority.desk.ledger.judge_version == NEWEST
 
 
 async def test_a_year_that_is_already_open_changes_its_recorder(tmp_path):
