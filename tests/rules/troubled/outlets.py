@@ -58,6 +58,15 @@ class Outlets(ExitStack):
             url += f"?as_of={self.as_of}"
         return _successful(self._run(self._client.get(url)))
 
+    def request(self, address, form=None):
+        """Get an address or post a *form* to it, and return the answer, also if it is a refusal."""
+        self._log.catch_up()
+        method = "GET" if form is None else "POST"
+        answer = self._run(self._client.request(method, address, data=form, follow_redirects=True))
+        if answer.is_server_error:
+            raise UnreadableError(f"{answer.url.path} answers {answer.status_code}")
+        return answer
+
     def api(self, address):
         return self.get(address).json()["data"]
 

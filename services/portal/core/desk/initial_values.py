@@ -41,8 +41,8 @@ _PAPERS: Final = [{"kind": kind, "name": name.vi} for kind, name in PAPERS.items
 _OTHER_DOCUMENT: Final = _PAPERS[-1]
 _PREFILLED_KINDS: Final = frozenset({"day", "moment", "picks"})
 """The field kinds that keep their suggestions (today, all members), which the review has confirmed."""
-_BLANK_FIELDS: Final = frozenset({"starts", "postmark", "last_day"})
-"""The times and dates for which the present is not the usual answer, and which can make a step late."""
+_BLANK_FIELDS: Final = frozenset({"starts", "last_day"})
+"""The times and dates for which the present is not the usual answer."""
 _NOMINEE_FIELDS: Final = frozenset({"nominee"})
 """The nominee fields, which stay blank so that the form does not suggest a nominee."""
 _SUGGESTING_EVENTS: Final = (

@@ -29,6 +29,7 @@ from services.portal.core.signing.batch_review import event_title, render_batch_
 from services.portal.core.signing.batches import add_tasks, find_batch
 from services.portal.core.signing.law_in_force import add_preceding_events, question_of_form
 from services.portal.features.task_forms.batch_rows import describe_task, owed_tasks
+from services.portal.features.task_forms.review_page import confirm_form_suggestions
 from thidua.clock import format_instant
 
 if TYPE_CHECKING:
@@ -93,7 +94,8 @@ class _BatchPages(DeskPages):
             plan = EventBatchPlan(context, at)
             if faults := _plan_batch(context, plan, group, picked, typed):
                 return self._render_form(context, group, typed, picked, faults)
-            title = event_title(group.tasks[0].offer.data.TYPE, self.language)
+            first = group.tasks[0]
+            title = event_title(first.offer.data.TYPE, self.language)
             return render_batch_review(
                 self,
                 context,
@@ -101,6 +103,7 @@ class _BatchPages(DeskPages):
                 title=title,
                 back=f"cung-luc/{name}",
                 typed=typed,
+                own_findings=confirm_form_suggestions(context, first, typed),
             )
 
     def _render_form(

@@ -76,7 +76,7 @@ from services.portal.features.task_forms.draft_migration import (
     former_task_names,
     similar_tasks,
 )
-from services.portal.features.task_forms.review_page import render_review
+from services.portal.features.task_forms.review_page import confirm_form_suggestions, render_review
 from services.portal.features.task_forms.task_context import (
     back_links,
     by_election_context,
@@ -236,7 +236,13 @@ class _FormPages(DeskPages):
         if plan.events:
             title = task_title(task, desk_request.display_names(task))
             return render_batch_review(
-                self, desk_request, plan, title=title, back=task.name, typed=typed
+                self,
+                desk_request,
+                plan,
+                title=title,
+                back=task.name,
+                typed=typed,
+                own_findings=confirm_form_suggestions(desk_request, task, typed),
             )
         review = render_review(self, desk_request, task, typed, filled, at)
         return review or self._render_form(desk_request, task, typed)

@@ -142,9 +142,7 @@ def render_review(
     if desk_request.ledger.is_sandbox:
         envelope["time"] = format_instant(at)
     own = (
-        *confirm_suggestions(
-            desk_request.formatter, input_field_specs(task), _suggestions(desk_request, task), typed
-        ),
+        *confirm_form_suggestions(desk_request, task, typed),
         *_missing_files(desk_request, typed, dict(iter_field_labels(fields))),
         *replacement_questions(desk_request, pages.live, [envelope]),
         *closing_questions(desk_request, [envelope]),
@@ -204,14 +202,17 @@ def render_review(
     )
 
 
-def _suggestions(request: DeskRequest, task: Task) -> list[FormInput]:
-    """Return each input from which a task's form can start, unless it starts from the record."""
+def confirm_form_suggestions(
+    request: DeskRequest, task: Task, typed: FormInput
+) -> Iterator[Question]:
+    """Ask about the values that are still those from which a task's form started, unless it restates the record."""
     ledger = request.ledger
     if restates_record(ledger, task):
-        return []
+        return
     templates = (None, *rule_templates_for_task(task))
     rules = (initial_rules(ledger, task, request.now, name) for name in templates)
-    return [one.typed for one in rules if one] or [initial_input(ledger, task)]
+    starts = [one.typed for one in rules if one] or [initial_input(ledger, task)]
+    yield from confirm_suggestions(request.formatter, input_field_specs(task), starts, typed)
 
 
 def _missing_files(

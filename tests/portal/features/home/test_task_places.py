@@ -54,6 +54,7 @@ async def test_a_members_task_page_in_the_second_school_year_holds_only_that_yea
         "quy-che/ngay": day("15/9", year),
         "han/yearly_report": day("15/5"),
         "diem/ngay-chot": day("20/5"),
+        "ngay-tu-cham/CC": day("14/5"),
     }
     school = RANKED | dates | {"to-chuc/loai-nam": "school"}
     await office.sign(school | scores("tu-cham", CC=(41, 31)), first)

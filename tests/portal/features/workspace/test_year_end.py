@@ -160,7 +160,9 @@ async def test_the_date_of_an_approval_follows_the_conference(office, is_correct
 async def test_the_ranking_shows_no_self_score_for_a_unit_that_gave_none(tmp_path):
     office = new_cluster(tmp_path)
     bonus = {"cum-cham/BB/thuong-nhap-thay": "1", "ghi-chu/BB/thuong-nhap-thay": "Sáng kiến"}
-    await office.sign(YEAR | scores("tu-cham", CC=(59, 40)) | bonus)
+    await office.sign(
+        YEAR | scores("tu-cham", CC=(59, 40)) | {"ngay-tu-cham/CC": day("14/11")} | bonus
+    )
 
     page = html.fromstring((await office.client.get(f"/nam/{CYCLE}/xep-hang")).text)
 

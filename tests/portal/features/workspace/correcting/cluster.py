@@ -319,7 +319,7 @@ _OWN_ACT = re.compile(
 
 def _is_declared_unrecorded(cell, planned):
     return any(
-        note.startswith(f"{cell.label}: không được ghi") for note in planned.planner.warnings
+        note.text.startswith(f"{cell.label}: không được ghi") for note in planned.planner.findings
     )
 
 

@@ -230,8 +230,8 @@ NO_TIE = {f"phieu/{FLAG}/0/co/EE": "2"}
 def test_the_review_names_a_value_that_another_edit_leaves_without_use(trial, cause, key, text):
     planned, _ = trial.year.plan(trial.year.authority, cause | {key: text})
 
-    [warning] = planned.planner.warnings
-    assert warning.startswith(f"{planned.year.cells[key].label}: không được ghi")
+    [question] = planned.planner.findings
+    assert question.text.startswith(f"{planned.year.cells[key].label}: không được ghi")
     assert key not in {cell.key for cell in planned.planner.changed}
 
 
@@ -263,7 +263,7 @@ def test_a_value_that_is_recorded_through_its_copies_gives_no_warning(trial, dra
     planned, answer = trial.year.plan(trial.year.authority, draft)
 
     assert answer["events"]
-    assert planned.planner.warnings == []
+    assert planned.planner.findings == []
 
 
 @pytest.fixture(scope="module")
