@@ -29,6 +29,9 @@ export class Unanswered extends Error {
   }
 }
 
+/** Return whether an answer turns the signer's key away, which trying again does not change. */
+export const isKeyRefused = (answer) => typeof answer.code === "string" && [401, 403].includes(answer.status);
+
 /** Throw a Fault unless the condition is true. */
 export function need(holds, path, expected, given) {
   if (!holds) throw new Fault(path, expected, given);

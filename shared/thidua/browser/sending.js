@@ -5,7 +5,7 @@
  */
 
 import { fetchInTime } from "./deadline.js";
-import { Refused, Unanswered } from "./faults.js";
+import { Refused, Unanswered, isKeyRefused } from "./faults.js";
 import { hasSession, renewSession } from "./session.js";
 import { signEvent } from "./signing.js";
 import { everything, keep, kept, remove } from "./store.js";
@@ -115,7 +115,7 @@ export async function settlePending({ door, origin }, signer = null) {
           const { state } = await settle({ ...waiting, door }, signer?.kid === kid ? signer : null);
           if (state === "waiting") results.push({ ...eventAndLabel(waiting), problem: NEEDS_KEY, waiting: true });
         } catch (error) {
-          if (!(error instanceof Unanswered)) throw error;
+          if (error.problem === undefined) throw error;
           results.push({ ...eventAndLabel(waiting), problem: error.problem, waiting: true });
           return;
         }
@@ -256,7 +256,7 @@ async function storeOutcome(item, state, answer) {
 async function signAndStore(item, signer) {
   const name = signer.kid.split("/").map(encodeURIComponent).join("/");
   const [status, document, ahead] = await requestJson(item.door, `/v1/keys/${name}/head?service=${item.service}`, UNSIGNED);
-  if (status !== 200) throw new Unanswered(UNSIGNED);
+  if (status !== 200) throw isKeyRefused(document) ? new Refused(document) : new Unanswered(UNSIGNED);
   const { seq, hash } = document.heads[item.service];
   const now = Date.now() + (Math.abs(ahead) > MAX_CLOCK_SKEW_MS ? ahead : 0);
   const event = { ...item.event, time: item.event.time ?? new Date(now).toISOString() };

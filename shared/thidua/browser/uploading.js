@@ -32,6 +32,13 @@ const UPLOAD_WAITS = {
   detail_en: "The file is kept, and the server goes on trying.",
   fix_en: "Choose this file again in a few minutes. If that does not help, split the file or tell the operator.",
 };
+const EMPTY_FILE = {
+  code: "FILE_EMPTY",
+  title_vi: "Tệp này rỗng (0 byte)",
+  fix_vi: "Hãy lưu hoặc tải lại tệp về máy, rồi chọn lại.",
+  title_en: "This file is empty (0 bytes)",
+  fix_en: "Save or download it again, and choose it again.",
+};
 const NOT_FETCHED = {
   code: "FILE_NOT_FETCHED",
   title_vi: "Chưa tải được tệp: đường mạng bị ngắt",
@@ -57,6 +64,7 @@ export async function storeFile({ door, origin, unit, subject }, file, signer, p
   const content = await file.arrayBuffer();
   const hash = await hashOf(content);
   const size = content.byteLength;
+  if (size === 0) throw new Refused(EMPTY_FILE);
   const name = `${hash.slice(0, 8)}.${file.name.split(".").pop().toLowerCase()}`;
   const clock = { ahead: 0 };
   const ask = (method, path, headers = {}, body = undefined) =>
@@ -132,6 +140,18 @@ export async function fetchFile(log, sha256, signer) {
   return new File([content], disposition?.split('"')[1] ?? `${sha256.slice(0, 16)}.bin`);
 }
 
+/** Return a refusal whose sizes a person can read. */
+function inMegabytes(problem) {
+  if (problem.code !== "EVIDENCE_TOO_LARGE") return problem;
+  const size = (bytes, locale) => `${(bytes / 2 ** 20).toLocaleString(locale, { maximumFractionDigits: 1 })} MB`;
+  const { given, expected } = problem.facts;
+  return {
+    ...problem,
+    detail_vi: `Tệp có ${size(given, "vi")}; nhiều nhất ${size(expected, "vi")}.`,
+    detail_en: `It has ${size(given, "en")}; at most ${size(expected, "en")}.`,
+  };
+}
+
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**
@@ -163,7 +183,7 @@ async function requestWithRetries(door, method, path, clock, body, headers) {
     }
     if (problem !== null) {
       const now = Date.parse(answer.headers.get("date"));
-      if (problem.code !== "STATEMENT_EXPIRED" || clock.ahead !== 0 || Number.isNaN(now)) throw new Refused(problem);
+      if (problem.code !== "STATEMENT_EXPIRED" || clock.ahead !== 0 || Number.isNaN(now)) throw new Refused(inMegabytes(problem));
       clock.ahead = now - Date.now();
     } else if (Date.now() > until) {
       throw new Unanswered(UPLOAD_STALLED);

@@ -57,7 +57,7 @@ EXPECTED: Final[Mapping[Kind, Word]] = {
     "share": Word(*INVALID_SHARE),
     "yes": Word("Hãy ghi Có hoặc Không.", "Enter Yes or No."),
     "choice": Word("Hãy chọn trong danh sách.", "Choose from the list."),
-    "file": Word("Hãy chọn lại tệp.", "Choose the file again."),
+    "file": Word("Tệp chưa gửi được. Hãy chọn lại tệp, hoặc bỏ tệp này.", "The file was not sent. Choose it again, or remove it."),
     "data": Word("Hãy nhập lại từ tệp.", "Import the file again."),
 }  # fmt: skip
 """What to tell a user whose text is not of the cell's kind."""
@@ -101,6 +101,8 @@ class Cell:
     """False if its value takes effect although no fact lists it, as a template's does through what it suggests."""
     is_prose: bool = False
     """Whether a ``line`` holds sentences, so that pasted paragraphs stay in it, as they do in any ``text``."""
+    measure: str | None = None
+    """The unit of a measured ``number``. Such a figure can be negative, and can be typed with its unit."""
     comparison: str = ""
     """The sign of a recorded ``share``, which applies to any text that is a bare fraction."""
     is_wide_only: bool = False

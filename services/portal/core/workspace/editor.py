@@ -339,6 +339,7 @@ class YearEditor:
         assumption: str = "",
         needs_event: bool = True,
         is_prose: bool = False,
+        measure: str | None = None,
     ) -> Cell:
         """
         Return the cell *key*, whose value in the log is *recorded*, with the draft's change if there is one.
@@ -369,6 +370,7 @@ class YearEditor:
             is_prose=is_prose,
             comparison=comparison,
             assumption=assumption,
+            measure=measure,
         )
         if kind == "share" and self.is_editing and not lock_reason:
             hint = self.t(
@@ -497,8 +499,9 @@ class YearEditor:
         """Return a cell with the draft's *change*. One that cannot be made gives it only the text, and an error."""
         if change is None or change.typed == cell.recorded_text:
             return cell
+        typed = change.typed.removesuffix(cell.measure or "") or change.typed
         try:
-            value = parse_value(cell.kind, change.typed, cell.options)
+            value = parse_value(cell.kind, typed, cell.options)
         except ValueError:
             expected = self.t(*EXPECTED[cell.kind][:2])
             self._state.errors[cell.key] = ErrorMessage(expected, is_unparsable=True)

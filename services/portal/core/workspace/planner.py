@@ -61,6 +61,8 @@ class Planner:
         self.questions: dict[str, Cell] = {}
         """What the review asks once, such as the reason for the corrections."""
         self.findings: list[Finding] = []
+        self.cells_of_event: dict[int, Sequence[Cell]] = {}
+        """The cells that each event records, by its index in the batch."""
         self._planned_texts: dict[str, str] = {}
         """The text with which each cell enters a planned event."""
         self._removed_cells: dict[str, Cell] = {}
@@ -401,6 +403,7 @@ class Planner:
         while refused is not None and self._reopen(fact, data, refused):
             refused = self._add(subject, data, attributes)
         if refused is None:
+            self.cells_of_event.setdefault(len(self.batch.events) - 1, fact.cells)
             self._note_planned_texts(
                 fact.cells, is_dated_today="stated" in attributes and day is None
             )
@@ -559,4 +562,7 @@ class Planner:
         missing = refused.facts.get("missing")
         named = refused.facts.get("criterion") or refused.facts.get("nominee")
         name = missing[0] if isinstance(missing, list) and missing else named
+        if refused.code is Code.EVIDENCE_MISSING:
+            # The points are right, and what is missing goes into the criterion's note or file.
+            cells = [cell for cell in cells if cell.is_prose or cell.kind == "file"] or cells
         return year.add_error(cells, words["detail"], name, refused.code)

@@ -14,6 +14,7 @@ from services.portal.core.workspace.planner import Planner
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+    from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.facts import Fact, Fault
     from thidua.words.terms import Terms
@@ -35,7 +36,7 @@ class Part(NamedTuple):
     *facts* is a function of cells and plain values; the editor is unavailable while it runs. *tables*, *notes*
     and *pages* are the layout, which is called once everything is planned. A tab's tables appear by their
     parts' *order*. *pages* show the signer's own cells alone, by the name of the task; the first table's
-    title is the page's.
+    title is the page's. Such a task is done once all its cells in *done_by* have a value.
     """
 
     name: str = ""
@@ -44,6 +45,7 @@ class Part(NamedTuple):
     notes: Callable[[], Iterable[Note]] = tuple
     order: int = 0
     pages: Mapping[str, Callable[[], list[Table]]] = MappingProxyType({})
+    done_by: Mapping[str, Sequence[Cell]] = MappingProxyType({})
     terms: Terms | None = None
     """The cluster's terms for the later parts and the page. The read models know them only once they are signed."""
 

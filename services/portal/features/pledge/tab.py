@@ -197,7 +197,8 @@ def _parts(year: YearEditor) -> Iterator[Part]:
             pages={
                 "dang-ky": lambda: [_registration_page(year, own)],
                 "ky": lambda: [_signing_page(year, pledge)],
-            }
+            },
+            done_by={"dang-ky": [own.day], "ky": [pledge.signatures[year.request.code]]},
         )
 
 

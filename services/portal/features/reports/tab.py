@@ -149,7 +149,15 @@ class _Result:
                 name, "choice", label, chosen, lock_reason, recorded_item=old, options=verdicts
             )
         else:
-            self.value = year.cell(name, "number", label, recorded, lock_reason, recorded_item=old)
+            self.value = year.cell(
+                name,
+                "number",
+                label,
+                recorded,
+                lock_reason,
+                recorded_item=old,
+                measure=pledged.measure or "",
+            )
         label = f"{label}, {year.t('ngày báo cáo', 'reported on')}"
         self._day = year.date_cell(f"ngay-ket-qua/{key}", label, unit, old, reported)
 
@@ -203,7 +211,10 @@ def _report_parts(
     yield Part(tables=lambda: [_report_table(year, title, deadline, reports)])
     if own := reports.get(year.request.code):
         [name] = item.values()
-        yield Part(pages={f"nop-{name}": lambda: [_report_page(year, title, deadline, own)]})
+        yield Part(
+            pages={f"nop-{name}": lambda: [_report_page(year, title, deadline, own)]},
+            done_by={f"nop-{name}": [own.day]},
+        )
     return reports
 
 
@@ -276,7 +287,10 @@ def _result_parts(year: YearEditor, reports: Mapping[str, _Report]) -> Iterator[
         pages = ["ket-qua"]
         if pledges.may_report_results(year.ledger.pledges, year.cycle, code, year.request.now):
             pages.append("nop-yearly")
-        yield Part(pages=dict.fromkeys(pages, lambda: [Table(_result_title(year), own)]))
+        yield Part(
+            pages=dict.fromkeys(pages, lambda: [Table(_result_title(year), own)]),
+            done_by={"ket-qua": [cell for row in own for cell in row.cells]},
+        )
 
 
 def _result_title(year: YearEditor) -> str:

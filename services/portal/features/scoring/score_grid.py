@@ -311,7 +311,12 @@ def self_score_page(
     for line in table.criteria:
         rows += [Row(line.section, [], "section")] if line.section else []
         name = names[line.code] = f"{line.code}  {line.name_vi}"
-        hint = f"{limit(line.maximum)}{_hint(year, line, is_single=True)}"
+        needs = (
+            t("Cần thuyết minh hoặc minh chứng. ", "Needs a note or evidence. ")
+            if line.evidence
+            else ""
+        )
+        hint = f"{limit(line.maximum)}{needs}{_hint(year, line, is_single=True)}"
         if line.code not in table.lines:
             rows.append(Row(name, [], "section"))
         elif line.code in column.lines:
@@ -341,7 +346,11 @@ def self_score_page(
     )
     return [
         Table(t("Tự chấm điểm", "Self-score"), rows, links=[link]),
-        Table(t("Thuyết minh, minh chứng", "Notes and evidence"), remarks, is_folded=True),
+        Table(
+            t("Thuyết minh, minh chứng", "Notes and evidence"),
+            remarks,
+            is_folded=not any(line.evidence for line in table.criteria),
+        ),
     ]
 
 

@@ -85,7 +85,10 @@ def _parts(year: YearEditor) -> Iterator[Part]:
         notes=lambda: _notes(year, columns),
     )
     for own in (column for column in columns if column.unit == year.request.code):
-        yield Part(pages={"tu-cham": partial(self_score_page, year, table, rows, own)})
+        yield Part(
+            pages={"tu-cham": partial(self_score_page, year, table, rows, own)},
+            done_by={"tu-cham": [*own.sheet.cells.values()]},
+        )
 
 
 def _scored_on(year: YearEditor, closed_on: Cell) -> Cell:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from fastapi.responses import JSONResponse
 
+from services.portal.core.desk.task_cells import TASK_PARAMETER
 from services.portal.core.forms.personal_data import find_personal_data_in_text
 from services.portal.core.signing.batch_review import envelopes_for_browser, render_batch_review
 from services.portal.core.signing.findings import Finding, Information
@@ -17,6 +18,7 @@ from services.portal.core.workspace.draft import DRAFT_FIELD, format_draft
 from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY
 from services.portal.core.workspace.tabs import Link
 from services.portal.features.reports.replacement_notices import replacement_questions
+from services.portal.features.workspace.planned_items import PlannedItem, planned_items
 from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
 from services.portal.features.year.unfinished_work import closing_questions
 from services.reporting.filed_papers import list_filed_papers
@@ -28,6 +30,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.core.workspace.tabs import PlannedYear
+    from services.portal.features.workspace.opened_task import OpenedTask
 
 
 class _Assumption(NamedTuple):
@@ -51,7 +54,7 @@ def _assumptions(year: YearEditor, pairs: list[tuple[Cell, str]]) -> list[_Assum
 class _Review:
     """What the review says besides the changed cells. ``consequences`` are the label and the two texts of each value that changes along."""
 
-    def __init__(self, planned: PlannedYear) -> None:
+    def __init__(self, planned: PlannedYear, task: OpenedTask | None) -> None:
         year, notes = planned.year, planned.notes()
         envelopes = [event.envelope for event in planned.planner.batch.events]
         moved = [cell for cell in year.cells.values() if cell.changes_with_source]
@@ -67,6 +70,7 @@ class _Review:
         self.effects = [note for note in notes if isinstance(note, Table)]
         self.results = [note for note in notes if isinstance(note, Link)]
         self.own_findings = [
+            *(task.questions(year) if task and envelopes else ()),
             *(note for note in notes if isinstance(note, Finding)),
             *(Information(year.locked_warning(cell)) for cell in moved if cell.lock_reason),
             *replacement_questions(year.request, year.live, envelopes),
@@ -83,9 +87,14 @@ def _by_tab(year: YearEditor, pairs: list[tuple[Cell, str]]) -> dict[str, list[t
 
 
 def render_review(
-    pages: DeskPages, planned: PlannedYear, tab: str, *, offers_typing_error: bool
+    pages: DeskPages,
+    planned: PlannedYear,
+    tab: str,
+    task: OpenedTask | None,
+    *,
+    offers_typing_error: bool,
 ) -> Response:
-    """Render the review, or the list of what must be put right first. *tab* is the one that the user came from."""
+    """Render the review, or the list of what must be put right first. The user came from *tab*, or from its *task*."""
     year, planner, _ = planned
     request, path = year.request, f"nam/{year.cycle}"
     entered = [cell for cell in planner.changed if cell.key in year.draft or not cell.is_assumed]
@@ -97,6 +106,7 @@ def render_review(
         "planner": planner,
         "changes": changes,
         "tab": tab,
+        "opened": task,
         "offers_typing_error": offers_typing_error,
         "is_mistyped": is_ticked(year, TYPING_ERROR_KEY),
         "are_filed_right": is_ticked(year, FILED_RIGHT_KEY),
@@ -114,15 +124,25 @@ def render_review(
         )
         response.status_code = 422
         return response
-    review = _Review(planned)
+    review = _Review(planned, task)
+    back = (year.desk_url(f"{path}/{tab}"), year.t("Về năm thi đua", "Back to the year"))
+    if task and task.missing:
+        back = (
+            f"{back[0]}?{TASK_PARAMETER}={task.name}",
+            year.t("Làm tiếp việc này", "Go on with this task"),
+        )
     return render_batch_review(
         pages,
         request,
         planner.batch,
         title=year.formatter.cycle_name(year.cycle),
         back=path,
-        typed={DRAFT_FIELD: (format_draft(year.draft),), "the": (tab,)},
-        next_page=(year.desk_url(f"{path}/{tab}"), year.t("Về năm thi đua", "Back to the year")),
+        typed={
+            DRAFT_FIELD: (format_draft(year.draft),),
+            "the": (tab,),
+            TASK_PARAMETER: (task.name if task else "",),
+        },
+        next_page=back,
         template="year_review.html",
         script="year_review",
         fingerprint=_fingerprint(planned, review),
@@ -137,31 +157,35 @@ class ShortReview(NamedTuple):
     """What a task's page says above its button. Without a *fingerprint*, the button leads to the full review."""
 
     fingerprint: str
+    items: list[PlannedItem]
 
 
-def short_review(planned: PlannedYear, tables: list[Table]) -> ShortReview:
-    """Return the review of a task's page, which can sign only a draft that its *tables* show in full."""
+def short_review(planned: PlannedYear, task: OpenedTask) -> ShortReview:
+    """Return the review of a task's page, which can sign only a draft that it shows in full."""
     year, planner, _ = planned
-    shown = {cell.key for table in tables for row in table.rows for cell in row.cells}
+    shown = task.shown_keys
     if not planner.batch.events or _is_blocked(planned) or planner.questions or year.is_resuming:
-        return ShortReview("")
-    review = _Review(planned)
+        return ShortReview("", [])
+    review = _Review(planned, task)
     needs_review = (
         review.consequences
         or review.effects
         or review.findings.texts
         or any(cell.key not in shown for cell in year.changed_cells)
-        or any(cell.key not in shown for cell, _ in planner.assumptions)
+        # A unit's own copies follow what it enters here, or the day of signing.
+        or any(cell.key not in shown and not cell.is_copy for cell, _ in planner.assumptions)
         or any(
             [*find_personal_data_in_text(cell.text)]
             for cell in year.changed_cells
             if cell.kind in {"line", "text"}
         )
     )
-    return ShortReview("" if needs_review else _fingerprint(planned, review))
+    return ShortReview(
+        "" if needs_review else _fingerprint(planned, review), planned_items(planned)
+    )
 
 
-def events_to_sign(planned: PlannedYear) -> JSONResponse:
+def events_to_sign(planned: PlannedYear, task: OpenedTask | None) -> JSONResponse:
     """
     Return the final events of a draft that includes the answers to the review's questions.
 
@@ -169,7 +193,7 @@ def events_to_sign(planned: PlannedYear) -> JSONResponse:
     same values or their effect in the meantime. It stores ``draft`` first, so that it can resume.
     """
     planner = planned.planner
-    review = _Review(planned)
+    review = _Review(planned, task)
     is_answered = not any(
         cell.value is None or planned.year.error_of(cell) for cell in planner.questions.values()
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
+from urllib.parse import urlencode
 
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import HTMLResponse, RedirectResponse
@@ -35,6 +36,7 @@ from services.portal.features.rulebook import tab as rules
 from services.portal.features.scoring import tab as scores
 from services.portal.features.workspace import closing
 from services.portal.features.workspace.former_pages import former_pages
+from services.portal.features.workspace.opened_task import find_opened_task
 from services.portal.features.workspace.outdated_warnings import (
     warn_of_outdated_papers,
     warn_of_outdated_results,
@@ -132,23 +134,28 @@ class _YearPages(DeskPages):
     async def review(self, request: Request, code: str, cycle: given.Cycle) -> Response:
         """Render the review of the posted draft, or lead back to the tab that it came from."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
-        tab = next((tab.slug for tab in TABS if (tab.slug,) == typed.get("the")), scores.TAB.slug)
         if BACK_TO_FORM_FIELD in typed:
-            return RedirectResponse(f"{request.url.path}/{tab}", 303)
-        return await asyncio.to_thread(self._plan, code, cycle, posted_draft(typed), tab)
+            tab, task = _posted_place(typed)
+            query = f"?{urlencode({TASK_PARAMETER: task})}" if task else ""
+            return RedirectResponse(f"{request.url.path}/{tab}{query}", 303)
+        return await asyncio.to_thread(self._plan, code, cycle, typed, is_signing=False)
 
     async def sign(self, request: Request, code: str, cycle: given.Cycle) -> Response:
         """Return the events of the posted draft for the browser to sign."""
         typed = await read_form(request, _MAX_DRAFT_BYTES)
-        return await asyncio.to_thread(self._plan, code, cycle, posted_draft(typed), None)
+        return await asyncio.to_thread(self._plan, code, cycle, typed, is_signing=True)
 
-    def _plan(self, code: str, cycle: str, draft: Draft, tab: str | None) -> Response:
+    def _plan(self, code: str, cycle: str, typed: FormInput, *, is_signing: bool) -> Response:
+        tab, name = _posted_place(typed)
         with self.read_models.open_snapshot() as read:
-            year = load_year_editor(self.build_request_context(code, read), self.live, cycle, draft)
+            request = self.build_request_context(code, read)
+            unit = code if name else None
+            year = load_year_editor(request, self.live, cycle, posted_draft(typed), unit)
             planned = plan_draft(year)
             warn_of_outdated_papers(planned.planner)
-            if tab is None:
-                return events_to_sign(planned)
+            task = find_opened_task(planned, tab, name)
+            if is_signing:
+                return events_to_sign(planned, task)
             is_offered = planned.year.is_typing_error or (
                 any(
                     cell.recorded_text or cell.recorded_item or cell.kind == "number"
@@ -156,7 +163,7 @@ class _YearPages(DeskPages):
                 )
                 and plan_typing_error(planned, TABS) is not None
             )
-            return render_review(self, planned, tab, offers_typing_error=is_offered)
+            return render_review(self, planned, tab, task, offers_typing_error=is_offered)
 
     def _render_tab(
         self, code: str, cycle: str, tab: str, draft: Draft, query: Mapping[str, str]
@@ -172,7 +179,8 @@ class _YearPages(DeskPages):
             if unit is None and code in year.members and year.lock_reason(OFFICER):
                 year = YearEditor(year.request, self.live, cycle, draft, code)
             root, planned = f"{ROOT}/{code}/nam/{cycle}", plan_draft(year, tab)
-            page = planned.task_page(tab, task) if year.is_editable else []
+            opened = find_opened_task(planned, tab, task)
+            page = opened.tables if opened else []
             if page and draft:
                 warn_of_outdated_papers(planned.planner)
             return self.render_page(
@@ -183,7 +191,8 @@ class _YearPages(DeskPages):
                 code=code,
                 cycle=cycle,
                 tabs_at="" if page else root,
-                review=short_review(planned, page) if page else None,
+                opened=opened,
+                review=short_review(planned, opened) if opened else None,
                 tab=tab,
                 early=early_notice_of_tab(request, cycle, tab, task),
                 year=planned.year,
@@ -215,6 +224,12 @@ def plan_draft(year: YearEditor, shown: str | None = None) -> PlannedYear:
         planned = plan_typing_error(planned, TABS) or planned
     warn_of_outdated_results(planned.planner)
     return planned
+
+
+def _posted_place(typed: FormInput) -> tuple[str, str]:
+    """Return the tab from which a draft was posted, and the name of its short page or an empty string."""
+    tab = next((tab.slug for tab in TABS if (tab.slug,) == typed.get("the")), scores.TAB.slug)
+    return tab, "".join(typed.get(TASK_PARAMETER, ())[:1])
 
 
 def posted_draft(typed: FormInput) -> Draft:

@@ -5,63 +5,26 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from services.portal.core.workspace.draft import Change, format_draft
 from services.tools.scenarios.format import read_scenario
-from tests.portal.features.workspace.office import ANSWERS, SET_UP, day, new_cluster
+from tests.portal.features.workspace.phone import (
+    CYCLE,
+    assert_fits_and_is_accessible,
+    member_on_phone,
+    open_task,
+)
 from tests.portal.journeys.first_ballot import first_ballot, opens
 from tests.portal.journeys.played_desk import PlayedDesk, Seated
-from tests.portal.support.open_desk import AUTHORITY
-from tests.portal.support.sitting import open_key
 from tests.shared.browser.actions import follow
-from tests.shared.browser.axe import barriers
-from tests.support.clock import LAST_YEAR
 from tests.support.paths import THREE
 from thidua.contracts import ballots as b
 
 pytestmark = pytest.mark.page
 
-YEAR = LAST_YEAR + 1
-CYCLE = f"{AUTHORITY}/K1/{YEAR}"
-PLEDGED = SET_UP | {
-    "quy-che/ngay": day("1/1", YEAR),
-    "han/yearly_report": day("31/12", YEAR),
-    "giao-uoc/noi-dung": "Cùng thi đua.",
-    "giao-uoc/chu-de": "Đoàn kết",
-    "chi-tieu/+000/name_vi": "Số buổi tập huấn",
-    "chi-tieu/+000/value": "4",
-    "chi-tieu/+000/measure": "buổi",
-    "chi-tieu/+000/sense": "at-least",
-    **{f"ky-giao-uoc/{unit}": day("1/1", YEAR) for unit in ("AA", "BB", "DD")},
-}
-
 
 @pytest.fixture
 def member(page, tmp_path):
-    """The office of the unit CC, whose key is unlocked on a phone in *page*."""
-    office = new_cluster(tmp_path)
-    with office.desk as desk:
-        draft = format_draft({key: Change(text) for key, text in (PLEDGED | ANSWERS).items()})
-        address = desk.url(f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}/ky")
-        office.send(page.request.post(address, form={"nhap": draft}).json()["events"])
-        unit = office.unit("CC")
-        page.set_viewport_size({"width": 360, "height": 740})
-        page.goto(desk.url("/ban-lam-viec/CC"))
-        signer = unit.signer
-        open_key(page, desk.founding.root.verifying_key.spki, signer.key, signer.kid, signer.source)
+    with member_on_phone(page, tmp_path) as (_, unit):
         yield unit
-
-
-def assert_fits_and_is_accessible(page):
-    """Assert that neither the page nor a part of it scrolls sideways."""
-    wide = "[...document.querySelectorAll('html, .table')].filter((one) => one.scrollWidth > one.clientWidth).length"
-    assert barriers(page) == []
-    assert page.evaluate(wide) == 0
-
-
-def open_task(page, member, name):
-    """Follow the link of a mail to a task."""
-    page.goto(member.desk.url(f"/ban-lam-viec/CC/den-viec/{CYCLE}/{name}"))
-    page.locator("body.one-task.ready").wait_for(state="attached")
 
 
 def sign(page, member):
@@ -137,7 +100,7 @@ def test_a_vote_takes_one_button_unless_it_is_blank(new_page, tmp_path):
 
         voter.click(voter.first)
         voter.click("Ký và nộp")
-        expect(voter.page.locator("#tried")).to_contain_text("Đây là phiếu trắng")
+        expect(voter.page.locator("main")).to_contain_text("Đây là phiếu trắng")
         assert_fits_and_is_accessible(voter.page)
         follow(voter.page.get_by_role("button", name="Sửa lại"))
         assert desk.recorded_data(b.VoteCast) == []

@@ -25,10 +25,11 @@ function report(text, className = "") {
   if (className) outcome.focus();
 }
 
-function showProgress() {
+function showProgress(problem) {
   progress.hidden = false;
   progress.value = recorded();
-  report(`${t("Đang ký và nộp; xin đừng đóng trang", "Signing and sending; keep this page open")}: ${recorded()}/${events.length}`);
+  const signing = `${t("Đang ký và nộp; xin đừng đóng trang", "Signing and sending; keep this page open")}: ${recorded()}/${events.length}`;
+  report(problem ? sentences({ problem }) : signing);
 }
 
 /** Return the reason why the unlocked key cannot sign this batch, or null. */
@@ -84,10 +85,16 @@ async function signAll() {
   dropDraft(draft);
   // This page answers a POST. Without this, the Back button would later end on the browser's resubmission error.
   history.replaceState(null, "", location.href);
-  document.querySelector("h1").textContent = t("Đã ghi vào sổ", "Recorded");
+  const owed = document.getElementById("still-owed");
+  document.querySelector("h1").textContent = owed === null ? t("Đã ghi vào sổ", "Recorded") : t("Mới ghi một phần", "Only partly recorded");
   for (const node of document.querySelectorAll("#buttons, #tried, #progress, .key, .unsigned")) node.hidden = true;
   document.getElementById("after").hidden = false;
-  report(`${t("Đã ghi tất cả", "All are recorded")} (${events.length})`, "result");
+  if (owed === null) {
+    report(`${t("Đã ghi tất cả", "All are recorded")} (${events.length})`, "result");
+  } else {
+    owed.hidden = false;
+    report(t("Đã ghi các thay đổi ở trên.", "The changes above are recorded."), "notice info");
+  }
 }
 
 for (const details of review.querySelectorAll("details[data-type]")) {

@@ -6,7 +6,7 @@
 
 import { keepLatestCheckpoint, seenCheckpoint } from "./checkpoint.js";
 import { fetchInTime } from "./deadline.js";
-import { Refused, Unanswered } from "./faults.js";
+import { Refused, Unanswered, isKeyRefused } from "./faults.js";
 import { keepReceipts, keepRecorded, requeueLostEvents, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
 import { storeFile } from "./uploading.js";
@@ -26,19 +26,31 @@ const CHAIN_CONFLICTS = ["CHAIN_FORK", "CHAIN_EXPECTED"];
 
 const INTERRUPTED = {
   code: "DOOR_AWAY",
-  title_vi: "Máy chủ chưa trả lời",
-  fix_vi: "Kiểm tra đường mạng rồi bấm “Ký tiếp”. Phần đã ghi không bị ghi lại lần nữa.",
-  title_en: "The server is not responding",
-  fix_en: "Check your connection and press “Sign the rest”. Nothing is recorded twice.",
+  title_vi: "Chưa gửi được: máy chủ chưa trả lời",
+  fix_vi: "Kiểm tra đường mạng rồi bấm ký lại. Phần đã ghi không bị ghi lại lần nữa.",
+  title_en: "Not sent: the server is not responding",
+  fix_en: "Check your connection and sign again. Nothing is recorded twice.",
 };
+const UNCONFIRMED = {
+  code: "DOOR_AWAY",
+  title_vi: "Chưa xác nhận: đã gửi, nhưng chưa biết sổ đã ghi hay chưa",
+  fix_vi: "Khi có mạng, hãy bấm ký lại. Phần đã ghi không bị ghi lại lần nữa.",
+  title_en: "Unconfirmed: it was sent, but the server has not said whether it is recorded",
+  fix_en: "Sign again once you have a connection. Nothing is recorded twice.",
+};
+const RETRYING = { fix_vi: "Trang đang tự thử lại; xin đừng đóng trang.", fix_en: "This page is trying again; keep it open." };
 
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const serviceOf = ({ type }) => type.split(".")[1];
 const isRecorded = (result) => result.outcome === "recorded";
 const isUndecided = (result) => result.status === "pending" || (result.retryable === true && result.outcome !== "refused");
 
-/** Send a request until `isFinal` accepts its JSON body; return the body and the offset of the door's clock. */
-async function request(path, options = {}, isFinal = (body) => !isUndecided(body)) {
+/**
+ * Send a request until `isFinal` accepts its JSON body; return the body and the offset of the door's clock.
+ *
+ * While there is no answer, `tell` is given `problem`, which is thrown in the end.
+ */
+async function request(path, options, isFinal, problem, tell) {
   const until = Date.now() + RETRY_FOR_MS;
   while (Date.now() < until) {
     let seconds = 1;
@@ -50,13 +62,14 @@ async function request(path, options = {}, isFinal = (body) => !isUndecided(body
     } catch {
       // The connection dropped. Sending the same tokens again is safe.
     }
+    tell({ ...problem, ...RETRYING });
     await pause(seconds * 1000);
   }
-  throw new Unanswered(INTERRUPTED);
+  throw new Unanswered(problem);
 }
 
 /** Post signed events and return their final results, or null if the request has too many for this door. */
-async function post(origin, signed, query = "") {
+async function post(origin, signed, tell, query = "") {
   const options = {
     method: "POST",
     headers: { "content-type": "application/json", prefer: "wait=20, signed" },
@@ -67,10 +80,12 @@ async function post(origin, signed, query = "") {
     await Promise.all([keepReceipts(origin, body), ...logged]);
     return !(body.results ?? [body]).some((result) => isUndecided(result) && !CHAIN_CONFLICTS.includes(result.code));
   };
-  const { body } = await request(`/v1/events${query}`, options, isFinal);
+  // A dry run records nothing, so only a real request leaves the outcome open.
+  const unanswered = query ? INTERRUPTED : UNCONFIRMED;
+  const { body } = await request(`/v1/events${query}`, options, isFinal, unanswered, tell);
   if (body.results !== undefined) return body.results;
   if (body.code === "TOO_LARGE" && signed.length > 1) return null;
-  throw typeof body.code === "string" ? new Refused(body) : new Unanswered(INTERRUPTED);
+  throw typeof body.code === "string" ? new Refused(body) : new Unanswered(unanswered);
 }
 
 /** A batch and its progress. After an error, `send` continues with the events that are not recorded yet. */
@@ -81,16 +96,21 @@ export class BatchSender {
     this.remaining = [...events];
     this.limit = MAX_EVENTS;
     this.awaitsReactions = false;
-    /** The log positions of the recorded events. */
-    this.positions = [];
+    /** The log position of each recorded event. */
+    this.positionOf = new Map();
+  }
+
+  get positions() {
+    return [...this.positionOf.values()];
   }
 
   /**
-   * Sign and send the remaining events, and call `progress` after each request.
+   * Sign and send the remaining events, and call `progress` after each request, with a problem while one has no answer.
    *
    * Throws Unanswered, or Refused with the refused envelope as `event`.
    */
   async send(signer, progress) {
+    this.progress = progress;
     await requeueLostEvents({ door: "", origin: this.origin });
     await settlePending({ door: "", origin: this.origin }, signer);
     // Single events use the same lock, so that two tabs do not fork the key's chain.
@@ -138,7 +158,7 @@ export class BatchSender {
     for (const event of run) await this.upload(event, signer);
     const signed = await this.sign(run, signer);
     const [trial] = await this.dryRun(signed[0]);
-    const results = isRecorded(trial) ? await post(this.origin, signed) : [trial];
+    const results = isRecorded(trial) ? await post(this.origin, signed, this.progress) : [trial];
     if (results === null) {
       this.limit = Math.ceil(run.length / 2);
       return;
@@ -152,7 +172,7 @@ export class BatchSender {
       const event = run[index];
       if (isRecorded(result) || result.code === "DUPLICATE_ID") {
         this.remaining.splice(this.remaining.indexOf(event), 1);
-        if (result.position) this.positions.push(result.position);
+        if (result.position) this.positionOf.set(event, result.position);
         this.awaitsReactions ||= event.sending?.remoteEffects === true;
       } else if (!CHAIN_CONFLICTS.includes(result.code)) {
         failure ??= Object.assign(new Refused(result), { event });
@@ -165,7 +185,7 @@ export class BatchSender {
   async dryRun(signed) {
     const until = Date.now() + (this.awaitsReactions ? REACTION_MS : 0);
     for (;;) {
-      const results = await post(this.origin, [signed], "?dry_run=true");
+      const results = await post(this.origin, [signed], this.progress, "?dry_run=true");
       const [{ outcome, code }] = results;
       if (outcome !== "refused" || code === "DUPLICATE_ID" || Date.now() >= until) return results;
       await pause(250);
@@ -185,7 +205,9 @@ export class BatchSender {
   async sign(run, signer) {
     const service = serviceOf(run[0]);
     const kid = signer.kid.split("/").map(encodeURIComponent).join("/");
-    const { body, skew } = await request(`/v1/keys/${kid}/head?service=${service}`, {}, ({ heads }) => heads !== undefined);
+    const isFinal = (body) => body.heads !== undefined || isKeyRefused(body);
+    const { body, skew } = await request(`/v1/keys/${kid}/head?service=${service}`, {}, isFinal, INTERRUPTED, this.progress);
+    if (body.heads === undefined) throw new Refused(body);
     let head = body.heads[service].seq ? body.heads[service] : EMPTY_CHAIN;
     const time = new Date(Date.now() + (Math.abs(skew) > MAX_CLOCK_SKEW_MS ? skew : 0)).toISOString();
     const seen = await seenCheckpoint(this.origin);

@@ -67,18 +67,23 @@ export function showFiles(form, texts = null) {
   }
 }
 
+function button(textContent, work) {
+  const control = Object.assign(document.createElement("button"), { type: "button", textContent });
+  control.addEventListener("click", work);
+  return control;
+}
+
+/** A draft cannot store files, but it can list the ones to select again. */
+function pendingMark(input, file) {
+  const name = `can-tep/${input.closest(".files").dataset.name}`;
+  return Object.assign(document.createElement("input"), { type: "hidden", name, value: file.name });
+}
+
 /** Show that the selected files are waiting for a key to be unlocked, and keep them selected. */
 function waitingItem(input, { closed, unlock, remove }) {
   const files = unsent.get(input);
   const item = Object.assign(document.createElement("li"), { className: "fault", textContent: `${files.map(({ name }) => name).join("; ")}: ${closed} ` });
-  // A draft cannot store files, but it can list the ones to select again.
-  const name = `can-tep/${input.closest(".files").dataset.name}`;
-  item.append(...files.map((file) => Object.assign(document.createElement("input"), { type: "hidden", name, value: file.name })));
-  const button = (textContent, work) => {
-    const control = Object.assign(document.createElement("button"), { type: "button", textContent });
-    control.addEventListener("click", work);
-    return control;
-  };
+  item.append(...files.map((file) => pendingMark(input, file)));
   const drop = () => {
     unsent.delete(input);
     input.value = "";
@@ -104,7 +109,11 @@ async function uploadSelected(form, container, input) {
   const { root, origin, source, subject, sending } = form.dataset;
   const list = container.querySelector("ul");
   const signer = await openStoredKey(root);
-  for (const old of list.querySelectorAll(".fault")) old.remove();
+  const names = unsent.get(input).map(({ name }) => name);
+  for (const old of list.querySelectorAll(".fault")) {
+    // Another file's failure stays until that file is chosen again or removed.
+    if (old.dataset.failed === undefined || names.includes(old.dataset.failed)) old.remove();
+  }
   if (signer === null || signer.source !== source) {
     list.append(waitingItem(input, form.dataset));
     return;
@@ -125,7 +134,12 @@ async function uploadSelected(form, container, input) {
       const labels = english ? [problem.title_en, problem.detail_en, problem.fix_en] : [problem.title_vi, problem.detail_vi, problem.fix_vi];
       item.className = "fault";
       item.textContent = `${file.name}: ${labels.filter(Boolean).join(" ")}`;
+      item.dataset.failed = file.name;
       linkRefusal(item, error);
+      item.append(" ", pendingMark(input, file), button(form.dataset.remove, () => {
+        item.remove();
+        container.dispatchEvent(new Event("files", { bubbles: true }));
+      }));
     }
     unsent.set(input, unsent.get(input).filter((other) => other !== file));
   }

@@ -144,7 +144,7 @@ form.addEventListener("submit", async (event) => {
   clearTimeout(saveTimer);
   store();
   const { submitter } = event;
-  if (hasUnsent(form)) {
+  if (hasUnsent(form) || form.querySelector(".files li.fault") !== null) {
     // The pending files would be missing from the signed event.
     event.preventDefault();
     status.textContent = `${form.dataset.sending}…`;

@@ -10,17 +10,19 @@ const receipt = document.getElementById("receipt");
 const { origin, root, code, submissions, entry, signing } = receipt.dataset;
 const warnOfLeaving = (event) => event.preventDefault();
 
-function showReceipt(positions) {
-  for (const position of positions) {
+function showReceipt(positions, items) {
+  for (const [index, position] of positions.entries()) {
     const item = document.createElement("li");
-    item.append(Object.assign(document.createElement("a"), { href: submissions + position, textContent: `${entry} ${position}` }));
+    if (items[index]) item.append(`${items[index]}. `);
+    // An event that an earlier attempt had recorded comes back without its position.
+    if (position) item.append(Object.assign(document.createElement("a"), { href: submissions + position, textContent: `${entry} ${position}` }));
     receipt.querySelector("#entries").append(item);
   }
   receipt.hidden = false;
   receipt.focus();
 }
 
-async function sign({ draft, plan, review, finish }) {
+async function sign({ draft, plan, review, finish, items = [] }, status) {
   const key = await openStoredKey(root);
   if (!key?.source.endsWith(`/${code}`)) return askKey();
   // Handing a draft over, and signing one that was, belong to the review.
@@ -28,10 +30,12 @@ async function sign({ draft, plan, review, finish }) {
   if (events === null) return review();
   addEventListener("beforeunload", warnOfLeaving);
   const sender = new BatchSender(origin, events);
-  await sender.send(key, () => {});
+  await sender.send(key, (problem) => {
+    status.textContent = problem ? sentences({ problem }) : signing;
+  });
   await sender.awaitPages();
   finish(Math.max(0, ...sender.positions));
-  return showReceipt(sender.positions);
+  return showReceipt(events.map((event) => sender.positionOf.get(event)), items);
 }
 
 /**
@@ -39,11 +43,12 @@ async function sign({ draft, plan, review, finish }) {
  *
  * `draft` is the draft's name. `plan` returns its events, or null if the signer must see more than the page shows; `review`
  * then opens the review. `finish` clears the draft and the page once all is recorded, up to the log position that it is given.
+ * `items` say what each event records.
  */
 export async function signAtOnce({ status, ...page }) {
   Object.assign(status, { textContent: signing, className: "" });
   try {
-    await sign(page);
+    await sign(page, status);
     status.textContent = "";
   } catch (error) {
     Object.assign(status, { textContent: sentences(error), className: "fault" });

@@ -19,17 +19,25 @@ const file = document.getElementById("source-file");
 if (file !== null) {
   // That module needs the key's status line, which this page has only beside the file.
   import("./key_state.js").then(({ tellKey }) => tellKey());
-  file.addEventListener("change", async () => {
+  const send = async () => {
+    if (file.files.length === 0) return;
     try {
-      if (await draft.upload(file)) draft.review();
-      else (await import("./key_state.js")).askKey();
+      const stored = await draft.store(file.files[0]);
+      if (stored === null) {
+        (await import("./key_state.js")).askKey();
+        return;
+      }
+      draft.change([[file.name, stored]]);
+      draft.review();
     } catch (error) {
       const state = document.getElementById("upload-state");
       state.textContent = sentences(error);
       linkRefusal(state, error);
     }
     file.value = "";
-  });
+  };
+  file.addEventListener("change", send);
+  addEventListener("thidua-signed-in", send);
 }
 // Until now, a click would have been lost.
 for (const control of blocked.querySelectorAll("[data-key], #source-file")) control.disabled = false;

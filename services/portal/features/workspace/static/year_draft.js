@@ -7,7 +7,7 @@ import { storeFile } from "./uploading.js";
 import { YearHistory } from "./year_history.js";
 
 const FIELD = "nhap";
-const REVIEW_QUERY = "?xem-lai";
+const REVIEW_QUERY = "xem-lai";
 /** The door's limit on one field of a draft that is handed over, with room for characters that count twice. */
 const FIELD_LENGTH = 30_000;
 
@@ -31,8 +31,13 @@ function swap(groups, key, entry) {
 export const t = (vietnamese, english) => (document.documentElement.lang === "en" ? english : vietnamese);
 
 const fileNameKey = (sha256) => `thidua/file-name/${sha256}`;
-/** Return the name under which a file was chosen in this browser tab, or null. */
-export const chosenFileName = (sha256) => sessionStorage.getItem(fileNameKey(sha256));
+
+/** Give the files within `root` the names under which they were chosen in this browser tab. */
+export function showChosenNames(root) {
+  for (const place of root.querySelectorAll("[data-file-hash]")) {
+    place.textContent = sessionStorage.getItem(fileNameKey(place.dataset.fileHash)) ?? place.textContent;
+  }
+}
 
 export class YearDraft {
   /** `dataset` is that of the element on which the template has described the year. */
@@ -58,6 +63,11 @@ export class YearDraft {
   /** The document as form fields. */
   get fields() {
     return this.text.match(new RegExp(`[^]{1,${FIELD_LENGTH}}`, "gu")).map((part) => [FIELD, part]);
+  }
+
+  /** The document and the page that it is posted from, whose task the review speaks of. */
+  get postedFields() {
+    return [["the", this.year.tab], ["viec", this.year.task], ...this.fields];
   }
 
   /** The draft's history, as `YearHistory.read` returns it. */
@@ -136,37 +146,35 @@ export class YearDraft {
 
   /** Post the draft to `address` and return the response as `"text"` or `"json"`. Throws as `ask` does. */
   post(address, form) {
-    return ask(address, (response) => response[form](), { method: "POST", body: new URLSearchParams(this.fields) });
+    return ask(address, (response) => response[form](), { method: "POST", body: new URLSearchParams(this.postedFields) });
   }
 
   /** Open the review of the draft. From then on, the tabs show every error. */
   review() {
     this.edit((_, steps) => Object.assign(steps, { isReviewed: true }));
     const form = Object.assign(document.createElement("form"), { method: "post", action: this.year.address, hidden: true });
-    for (const [name, value] of [["the", this.year.tab], ...this.fields]) form.append(Object.assign(document.createElement("textarea"), { name, value }));
+    for (const [name, value] of this.postedFields) form.append(Object.assign(document.createElement("textarea"), { name, value }));
     document.body.append(form);
     form.submit();
   }
 
   /** Open the review if the tab was loaded from the address that review_address.js gave it. */
   resumeReview() {
-    if (location.search !== REVIEW_QUERY) return;
+    if (!location.search.endsWith(REVIEW_QUERY)) return;
     // The browser may keep this entry, from which Back must not lead forward again.
-    history.replaceState(null, "", location.pathname);
+    history.replaceState(null, "", location.pathname + location.search.slice(0, -REVIEW_QUERY.length - 1));
     this.review();
   }
 
-  /** Store the file chosen in `input` and put it in the draft, as `step` if given; return false if no key is open. */
-  async upload(input, step) {
+  /** Store a file and return the text of its cell, or null if no key of this office is open. */
+  async store(file) {
     const { origin, root, code, cycle } = this.year;
     const signer = await openStoredKey(root);
-    if (signer === null) return false;
-    const [file] = input.files;
+    if (!signer?.source.endsWith(`/${code}`)) return null;
     const { sha256, bytes } = await storeFile({ door: "", origin, unit: code, subject: cycle }, file, signer);
+    sessionStorage.setItem(fileNameKey(sha256), file.name);
     // A file's own name may identify a person, and the log is permanent.
     const name = `${sha256.slice(0, 8)}.${file.name.split(".").pop().toLowerCase()}`;
-    this.change([[input.name, JSON.stringify({ sha256, bytes, name }), input.dataset.recorded]], { step });
-    sessionStorage.setItem(fileNameKey(sha256), file.name);
-    return true;
+    return JSON.stringify({ sha256, bytes, name });
   }
 }

@@ -4,7 +4,7 @@ import { steps } from "./batch_review.js";
 import { draftOf } from "./drafts.js";
 import { removeDraft } from "./handed.js";
 import { attendHanding, isNewest } from "./handing.js";
-import { YearDraft } from "./year_draft.js";
+import { YearDraft, showChosenNames } from "./year_draft.js";
 
 const review = document.getElementById("year-review");
 const draft = new YearDraft(review.dataset);
@@ -14,6 +14,7 @@ const saveAnswers = () => draft.change(questions.map(({ name, value }) => [name,
 // A draft that came from another computer is in the page, and must be here to be signed.
 if (draft.text === "{}") draft.text = document.querySelector("#back [name=nhap]").value;
 if (document.getElementById("unchanged") !== null) draft.text = "{}";
+showChosenNames(review);
 review.addEventListener("change", saveAnswers);
 // A tab shows a copied value's own cell only once the draft has it. While that is blank, it still follows its source.
 review.addEventListener("click", ({ target }) => target.dataset.copy && draft.change([[target.dataset.copy, ""]]));

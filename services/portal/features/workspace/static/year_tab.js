@@ -2,10 +2,11 @@
 
 import { SignedOut } from "./asking.js";
 import { Unanswered } from "./faults.js";
-import { askKey, tellKey } from "./key_state.js";
+import { tellKey } from "./key_state.js";
 import { linkRefusal, sentences } from "./problems.js";
 import { controlIn, enter, hasCaret, replaceCells, revealErrors, textOf, updateCells, valueOf } from "./year_cells.js";
-import { YearDraft, chosenFileName, t } from "./year_draft.js";
+import { YearDraft, t } from "./year_draft.js";
+import { FileCells } from "./year_files.js";
 import { Grid } from "./year_grid.js";
 
 const TYPING_PAUSE_MS = 400;
@@ -25,6 +26,7 @@ const [tables, bar, state, info, discard, toReview, undo, redo] = ["tables", "dr
 export const draft = new YearDraft(tables.dataset);
 const place = tables.dataset.tab + location.search;
 const grid = new Grid(tables, { read, write });
+const files = new FileCells(tables, draft, place, () => refreshSoon(0));
 let timer = 0;
 let turn = 0;
 /** The cell in which the user is typing, as `{ key, visit }`. The keystrokes of one visit are one step. */
@@ -49,16 +51,36 @@ function showSteps() {
   discard.hidden = draft.text === "{}";
 }
 
-function showState({ changes, errors }) {
+/** Return a link to the first cell with an error. Without one on this page, it opens the list of all errors. */
+function linkToError(count) {
+  const link = Object.assign(document.createElement("a"), { href: "#", textContent: t(`${count} ô cần sửa`, `${count} to put right`) });
+  link.dataset.cell = tables.querySelector("td:is(.invalid, .untouched) [data-recorded]")?.name ?? "";
+  return link;
+}
+
+function followLink(event) {
+  const { cell } = event.target.dataset;
+  if (cell === undefined) return;
+  event.preventDefault();
+  revealErrors(tables);
+  if (!showCells([cell])) draft.review();
+}
+
+function showState(page) {
+  const { changes, errors } = page.getElementById("draft-state").dataset;
   // What a new year still lacks is no mistake of a user who has done nothing yet.
   const counted = draft.text !== "{}" || draft.steps.isReviewed ? errors : 0;
   const parts = [
+    files.isSending && t("Đang gửi tệp…", "Sending the file…"),
     changes > 0 && t(`${changes} thay đổi chưa ký`, `${changes} unsigned change${changes === "1" ? "" : "s"}`),
-    counted > 0 && t(`${counted} ô cần sửa`, `${counted} to put right`),
     draft.unsaved !== null && t("Trình duyệt không lưu được: đừng đóng trang", "The browser cannot save this: keep the page open"),
   ];
-  tell(state, parts.filter(Boolean).join(" · "), counted > 0);
-  toReview.disabled = !(changes > 0 || errors > 0);
+  const isWrong = counted > 0 && !files.isSending;
+  tell(state, parts.filter(Boolean).join(" · "), isWrong);
+  if (isWrong) state.append(state.textContent && " · ", linkToError(counted));
+  const isEmpty = !(changes > 0 || errors > 0);
+  toReview.disabled = isEmpty || files.isSending;
+  if (isEmpty) state.append(page.getElementById("nothing-to-sign")?.content.cloneNode(true) ?? t("Chưa có thay đổi nào để ký", "No change to sign yet"));
   showSteps();
 }
 
@@ -115,13 +137,6 @@ function show(fresh) {
   return true;
 }
 
-function showFileNames() {
-  for (const place of tables.querySelectorAll("[data-file-hash]")) {
-    const name = chosenFileName(place.dataset.fileHash);
-    if (name !== null) place.textContent = name;
-  }
-}
-
 /** Say which pasted texts were not taken. A sum or a locked value may be pasted over itself. */
 function report({ skipped, unread }) {
   const number = (text) => Number(text.replace(",", ".") || NaN);
@@ -167,8 +182,8 @@ async function refresh() {
   const fresh = page.getElementById("tables");
   if (retractUnread(fresh)) await refresh();
   else if (show(fresh)) {
-    showState(page.getElementById("draft-state").dataset);
-    showFileNames();
+    showState(page);
+    files.show();
     // The draft may change the kind of year, and so its name.
     const [title, freshTitle] = [document, page].map((one) => one.querySelector(".year-title"));
     if (title.textContent !== freshTitle.textContent) title.replaceWith(freshTitle);
@@ -184,7 +199,7 @@ function refreshSoon(pause) {
   turn += 1;
   tables.setAttribute("aria-busy", "true");
   tables.dispatchEvent(new Event("thidua-editing"));
-  toReview.disabled = false;
+  toReview.disabled = files.isSending;
   showSteps();
   clearTimeout(timer);
   timer = setTimeout(refresh, pause);
@@ -240,23 +255,6 @@ function pressShortcut(event) {
   event.preventDefault();
 }
 
-async function upload(input) {
-  tell(state, t("Đang gửi tệp…", "Sending the file…"));
-  tables.dispatchEvent(new Event("thidua-editing"));
-  try {
-    if (await draft.upload(input, { kind: "typing", place })) await refresh();
-    else {
-      tell(state, t("Hãy đăng nhập rồi chọn lại tệp.", "Sign in, then choose the file again."));
-      askKey();
-    }
-  } catch (error) {
-    tell(state, sentences(error), true);
-    linkRefusal(state, error);
-  }
-  tables.dispatchEvent(new Event("thidua-uploaded"));
-  input.value = "";
-}
-
 /** Say who can change the focused cell, and link to its history. */
 function describe({ target }) {
   if (isRedrawing) return;
@@ -268,7 +266,7 @@ function describe({ target }) {
 
 tables.addEventListener("input", ({ target }) => {
   if (target.dataset.recorded === undefined) target.form.submit();
-  else if (target.type === "file") upload(target);
+  else if (target.type === "file") files.choose(target);
   else type(target);
 });
 tables.addEventListener("beforeinput", (event) => {
@@ -293,6 +291,7 @@ document.addEventListener("pointerdown", () => {
 });
 tables.addEventListener("focusin", describe);
 document.addEventListener("keydown", pressShortcut);
+state.addEventListener("click", followLink);
 undo.addEventListener("click", () => travel(true));
 redo.addEventListener("click", () => travel(false));
 draft.resumeReview();
@@ -316,8 +315,8 @@ for (const one of [bar, tables]) edges.observe(one);
 tellKey();
 addFillButtons();
 if (draft.steps.isReviewed) revealErrors(tables);
-showState(state.dataset);
-showFileNames();
+showState(document);
+files.show();
 tables.dispatchEvent(new Event("thidua-listening"));
 (draft.text === "{}" ? Promise.resolve() : refresh()).then(() => {
   reserveEdges();

@@ -1,17 +1,18 @@
 /** The page of one task: a tab whose button signs at once if the page shows all that the review would. */
 
 import { signAtOnce } from "./short_signing.js";
+import { showChosenNames } from "./year_draft.js";
 import { draft } from "./year_tab.js";
 
 const [tables, status, sign, toReview] = ["tables", "draft-state", "sign", "to-review"].map((id) => document.getElementById(id));
 const review = () => document.getElementById("short-review");
 let isSending = false;
 
-/** Show the button that signs, unless the draft needs the review. An empty draft disables both. */
+/** Show the button that signs, unless the draft needs the review. Both are disabled while the bar says why. */
 function offer() {
-  const isEmpty = toReview.disabled;
-  sign.hidden = !isEmpty && review().dataset.fingerprint === "";
-  sign.disabled = isSending || isEmpty || tables.hasAttribute("aria-busy");
+  const isWaiting = toReview.disabled;
+  sign.hidden = !isWaiting && review().dataset.fingerprint === "";
+  sign.disabled = isSending || isWaiting || tables.hasAttribute("aria-busy");
   toReview.hidden = !sign.hidden;
 }
 
@@ -34,7 +35,8 @@ function finish() {
 
 sign.addEventListener("click", async () => {
   isSending = sign.disabled = tables.inert = true;
-  await signAtOnce({ status, draft: tables.dataset.draft, plan, review: () => draft.review(), finish });
+  const items = [...review().querySelectorAll("#planned li")].map((item) => item.textContent);
+  await signAtOnce({ status, draft: tables.dataset.draft, plan, review: () => draft.review(), finish, items });
   isSending = tables.inert = false;
   if (tables.isConnected) offer();
 });
@@ -43,9 +45,7 @@ tables.addEventListener("thidua-editing", () => {
 });
 tables.addEventListener("thidua-refreshed", ({ detail: page }) => {
   review().replaceWith(page.getElementById("short-review"));
+  showChosenNames(review());
   offer();
-});
-tables.addEventListener("thidua-uploaded", () => {
-  sign.disabled = isSending || tables.hasAttribute("aria-busy");
 });
 offer();
