@@ -50,6 +50,7 @@ _CLUSTER_NEWS: Final = wire_names(
     b.ChairElected,
     b.DeputyElected,
     b.OfficerElectionAnnulled,
+    b.OfficerElectionRedated,
     b.OfficerRecognised,
     b.RecognitionRefused,
     b.OfficerTermEnded,

@@ -1,4 +1,4 @@
-"""What judge version 11 changes about a vacated seat. In 2020, Lai Châu is chair and Lào Cai its deputy."""
+"""What judge versions 11 and 12 change about a vacated seat. In 2020, Lai Châu is chair and Lào Cai its deputy."""
 
 from datetime import date
 
@@ -31,6 +31,8 @@ from thidua.testing.story import local
 DEPUTY = "/units/LCA"
 CLOSES = "2020-11-21 12:01"
 JUNE = date(2020, 6, 1)
+LATER = "2020-11-25 17:00"
+DISSOLVED = u.UnitDissolved(unit="SLA", on=date(2020, 11, 23), basis="QĐ 9")
 
 
 def with_rulebook(story):
@@ -276,3 +278,71 @@ def test_a_refusal_for_a_missing_role_names_every_deputy(version, named):
     assert refusal.code == Code.ROLE_REQUIRED
     deputies = [one for one in refusal.facts["required"] if one.startswith("deputy")]
     assert deputies == [f"deputy {unit}" for unit in named]
+
+
+def closed_without_son_la(version, for_son_la, for_ha_giang, book=None):
+    """Return a written election of the chair, during which the nominee Sơn La is dissolved."""
+    story = vacancy(judged_by(initial_story(), version))
+    if book:
+        story.given(AT, "/units/LCH", book)
+    changes = {"nominees": ("SLA", "HGI"), "closes": local(LATER)}
+    assert decide(story, opening("chair", "SLA").model_copy(update=changes), "/units/LCA") is None
+    voters = sorted(story.fold.cycle(CYCLE).ballots["bau"].roll)
+    for voter, choice in zip(voters, ["SLA"] * for_son_la + ["HGI"] * for_ha_giang, strict=False):
+        vote = b.VoteCast(ballot="bau", marks={choice: "yes"})
+        assert decide(story, vote, f"/units/{voter}") is None
+    story.given("2020-11-23 09:00", MINISTRY, DISSOLVED, subject="BVHTTDL")
+    story.due(CYCLE, LATER)
+    return story
+
+
+def ballot_of(story):
+    return story.fold.cycle(CYCLE).ballots["bau"]
+
+
+def outdated(story):
+    return [one.cause for one in story.fold.cycle(CYCLE).rechecks.found.values() if one.cause]
+
+
+@pytest.mark.parametrize(("version", "passed"), [(11, ("SLA",)), (12, ())])
+def test_a_nominee_that_departed_during_the_ballot_cannot_win(version, passed):
+    story = closed_without_son_la(version, 5, 1)
+
+    outcome = ballot_of(story).outcome
+    assert (outcome.passed, outcome.votes) == (passed, {"SLA": 5, "HGI": 1})
+    assert (story.fold.cycle(CYCLE).frame.chair.unit == "SLA") == bool(passed)
+    story.due(CYCLE, "2020-11-26 09:00")
+    assert outdated(story) == []
+
+
+@pytest.mark.parametrize(("version", "is_tie"), [(11, True), (12, False)])
+def test_a_departed_nominee_is_in_no_tie(version, is_tie):
+    third = conference.TWO_THIRDS.model_copy(update={"num": 1})
+    book = conference.book(conference.question("chair").model_copy(update={"threshold": third}))
+
+    outcome = ballot_of(closed_without_son_la(version, 3, 3, book)).outcome
+
+    assert ("SLA" in outcome.reached) == is_tie
+    assert is_tie or (outcome.passed, outcome.tie_by) == (("HGI",), None)
+
+
+def test_a_withdrawn_departure_outdates_the_election_that_it_decided():
+    story = closed_without_son_la(12, 5, 1)
+    undone = u.RegistryEventWithdrawn(event=DISSOLVED.word(), item={"unit": "SLA"}, reason="Nhập nhầm")
+
+    story.given("2020-11-26 08:00", MINISTRY, undone, subject="BVHTTDL")
+    story.due(CYCLE, "2020-11-26 09:00")
+
+    assert outdated(story) == ["membership"]
+
+
+@pytest.mark.parametrize(("version", "acting"), [(11, "SLA"), (12, "LCA")])
+def test_a_role_follows_the_corrected_day_of_its_election(version, acting):
+    story = with_recorded_election(version, date(2020, 6, 10))
+
+    assert move_conference(story, date(2020, 6, 20)) is None
+
+    assert roles(story, date(2020, 6, 15), version)[0] == acting
+    assert roles(story, date(2020, 6, 20), version)[0] == "SLA"
+    assert move_conference(story, date(2020, 6, 12)) is None
+    assert roles(story, date(2020, 6, 15), version)[0] == "SLA"

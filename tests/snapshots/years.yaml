@@ -1108,3 +1108,22 @@
   - SYT deadline-extended: {deadline: cluster_report, last_day: 2026-11-15, reason: Hội nghị họp đúng hạn}
   - SYT regulation-issued: {<<: *schools, year: 2026, basis: QĐ 158/QĐ-SYT, deadlines: {yearly_report: {date: 2026-10-07, kind: at-latest}, cluster_report: {date: 2026-11-05, kind: at-latest}}}
   - read: [$api/board]
+
+# The deputy's by-election is entered from paper, and its day is then corrected.
+2026-10-20 08:00:
+  - addition: officer-election-redated
+  - {year: 2026, cluster: K2}
+  - SYT recording-granted: {recorder: SYT, units: [NA, PH, QU, RI, XU], basis: QĐ 159}
+  - SYT conference-convened: {conference: bs, starts: "2026-10-15T08:00:00+07:00", place: Trường Quế}
+    <<: &by-election {onbehalfof: QU, document: BB 160, stated: 2026-10-15}
+  - SYT conference-opened: {conference: bs}
+    <<: *by-election
+  - SYT attendance-recorded: {conference: bs, present: [NA, PH, QU, RI, XU], absent: [VI]}
+    <<: *by-election
+  - SYT vote-recorded: {ballot: pho-bs, conference: bs, about: deputy, for_year: 2026, method: paper, issued: 5, returned: 5, valid: 5, marks: {XU: {yes: 4, no: 1}}, record: BB 161}
+    <<: *by-election
+  - SYT conference-opened: {conference: bs}
+    <<: *by-election
+    stated: 2026-10-17
+    correction: Nhầm ngày họp
+  - read: [$api/officers]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Final
@@ -23,6 +23,7 @@ from thidua.deciding._officers import former_officers
 from thidua.deciding._rule_versions import (
     CHAIR_SUCCESSION_SINCE,
     COMMENDATIONS_USE_QUOTA_SINCE,
+    DEPARTED_NOMINEE_DROPS_OUT_SINCE,
     DEPUTY_PROMOTED_SINCE,
     MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
     RANKED_FORMER_MEMBERS_CONTEND_SINCE,
@@ -38,6 +39,7 @@ from thidua.deciding.registry import (
     heirs,
     local_day,
     members_in_cycle_year,
+    members_since,
     more_deputies,
     regulation_in_force,
 )
@@ -321,12 +323,14 @@ class OfficeHoldersAndSeats:
     """
     The units that hold the office of chair or deputy, and the number of seats in that office.
 
-    It also lists the units that cannot be elected because they hold the other of the two offices.
+    It also lists the units that cannot be elected because they hold the other of the two offices
+    (``barred``), and the nominees that have ``departed`` from the cluster.
     """
 
     held: tuple[str, ...] = ()
     barred: frozenset[str] = frozenset()
     seats: int = 1
+    departed: frozenset[str] = frozenset()
 
     @property
     def vacant_seats(self) -> int:
@@ -387,9 +391,19 @@ def current_office_holders(
     if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
         return OfficeHoldersAndSeats()
     year = view.cycle(next_year(subject, ballot.for_year)).frame
-    return office_occupancy(
-        ballot.about, year, view.registry(subject), day, view.version, voted_in=subject
-    )
+    registry = view.registry(subject)
+    holders = office_occupancy(ballot.about, year, registry, day, view.version, voted_in=subject)
+    if view.version < DEPARTED_NOMINEE_DROPS_OUT_SINCE:
+        return holders
+    nominees = ballot.marks if isinstance(ballot, b.VoteRecorded) else ballot.nominees
+    return replace(holders, departed=departed_nominees(registry, year, nominees, day))
+
+
+def departed_nominees(
+    registry: Registry, term: Frame, nominees: Iterable[str], day: date
+) -> frozenset[str]:
+    """Return the nominees for an office in the year *term* that are no members of it from *day* on."""
+    return frozenset(nominees).difference(members_since(registry, term, day))
 
 
 def find_title(context: EventContext, code: str, *, state_level: bool = False) -> TitleV3 | Refused:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, cast
 
 from services.ballots.domain import officer_offers
 from services.ballots.domain.event_context import (
@@ -26,7 +26,7 @@ from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
-from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding._dated_officers import with_promotions
 from thidua.deciding._officers import STATUS_AFTER, OfficerDecision, day_of
 from thidua.deciding._rule_versions import (
@@ -34,6 +34,7 @@ from thidua.deciding._rule_versions import (
     FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE,
     REFILLED_SEAT_KEEPS_ELECTION_SINCE,
     RESTORED_OFFICER_HOLDS_ONE_OFFICE_SINCE,
+    ROLE_FOLLOWS_CORRECTED_ELECTION_SINCE,
     TERM_ENDS_AFTER_NAMING_SINCE,
     VACATED_OFFICE_REFILLED_SINCE,
 )
@@ -193,11 +194,30 @@ def check_moved_elections(context: EventContext, moved: Cycle) -> Refused | None
     return None
 
 
+def redate_elections(context: EventContext, moved: Cycle) -> Iterator[DerivedEvent]:
+    """Yield an event for each election that a correction moves to its own day. *moved* is the cycle after it."""
+    if context.version < ROLE_FOLLOWS_CORRECTED_ELECTION_SINCE:
+        return
+    previous = context.view.cycle(context.frame.before)
+    for year in context.election_years:
+        dated = _with_days_of_votes(year, (previous, moved))
+        for (office, old), (_, new) in zip(year.appointments, dated.appointments, strict=True):
+            if old.day != new.day == context.day:
+                redated = b.OfficerElectionRedated(
+                    office=cast("b.Office", office),
+                    unit=old.unit,
+                    for_year=year.year,
+                    election=old.by,
+                    elected_on=context.day,
+                )
+                yield DerivedEvent(redated, context.frame.subject)
+
+
 def _with_days_of_votes(frame: Frame, cycles: Iterable[Cycle]) -> Frame:
     """
     Return *frame* with its elections on the days that their recorded votes in *cycles* have now.
 
-    A frame keeps the day that was first recorded, because the other services do not follow a conference's corrections.
+    After a correction under judge version 11 or earlier, the frame still has the day that was first recorded.
     """
     days: defaultdict[tuple[str, str], list[date | None]] = defaultdict(list)
     for cycle in cycles:

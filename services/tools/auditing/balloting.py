@@ -307,7 +307,7 @@ def _check_winners(
         # Judge versions 1 and 2 let a nominee without any vote pass a re-vote.
         reached = {unit for unit, number in votes.items() if number or unit in data.reached}
     recorded = set(data.reached)
-    # A unit that was elected to the other office in the meantime drops out of the election.
+    # A unit that took the other office or left the cluster in the meantime drops out of the election.
     if data.about in _OFFICES:
         reached &= recorded
     chain.check_equal(outcome, Bilingual("đạt ngưỡng", "reached the threshold"), reached, recorded)

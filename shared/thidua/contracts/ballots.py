@@ -47,6 +47,7 @@ from thidua.contracts._topics.officers import Elected as Elected
 from thidua.contracts._topics.officers import Office as Office
 from thidua.contracts._topics.officers import OfficerCarriedOver as OfficerCarriedOver
 from thidua.contracts._topics.officers import OfficerElectionAnnulled as OfficerElectionAnnulled
+from thidua.contracts._topics.officers import OfficerElectionRedated as OfficerElectionRedated
 from thidua.contracts._topics.officers import OfficerRecognised as OfficerRecognised
 from thidua.contracts._topics.officers import OfficerTermEnded as OfficerTermEnded
 from thidua.contracts._topics.officers import RecognitionRefused as RecognitionRefused
@@ -161,6 +162,7 @@ BallotsEvent = (
     | ChairElected
     | DeputyElected
     | OfficerElectionAnnulled
+    | OfficerElectionRedated
     | RankingApproved
     | MinutesIssued
     | ProceedingsRecorded

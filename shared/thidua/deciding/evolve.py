@@ -46,6 +46,7 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         b.RecognitionRefused,
         b.OfficerTermEnded,
         b.OfficerElectionAnnulled,
+        b.OfficerElectionRedated,
         b.BallotEventWithdrawn,
     }
 )
@@ -91,6 +92,11 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
             event.data.for_year == frame.year
         ):
             return _undo_officer_status_change(frame, office, unit, "elected", event)
+        case b.OfficerElectionRedated() as moved if moved.for_year == frame.year:
+            return frame._with_only(
+                (office, replace(step, day=moved.elected_on) if step.by == moved.election else step)
+                for office, step in frame.appointments
+            )
         case b.ChairElected(unit=unit, for_year=year) if year == frame.year:
             return with_officer(frame, "chair", Officer(unit, "elected", event.hash, day=event.day))
         case b.DeputyElected(unit=unit, for_year=year) if year == frame.year:

@@ -577,6 +577,16 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "A refusal for a missing role names every deputy.",
         ),
     ),
+    12: (
+        Bilingual(
+            "Đơn vị được đề cử làm Cụm trưởng, Cụm phó mà đã giải thể, sáp nhập hoặc rời cụm vào ngày có kết quả thì không trúng cử, kể cả khi bằng phiếu. Số phiếu của đơn vị vẫn được ghi.",
+            "A nominee for an office that was dissolved, merged or has left by the day of the outcome cannot win, also in a tie. Its votes stay in the tally.",
+        ),
+        Bilingual(
+            "Khi đính chính ngày bầu, đơn vị trúng cử giữ chức danh từ ngày đã đính chính.",
+            "When an election's day is corrected, its winner holds the office from the corrected day (officer-election-redated).",
+        ),
+    ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""
 

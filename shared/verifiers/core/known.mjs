@@ -1,6 +1,6 @@
 // Written by `make golden`: the newest judge version, and each event type with its Vietnamese name.
 
-export const NEWEST_JUDGE = 11;
+export const NEWEST_JUDGE = 12;
 export const EVENT_NAMES = new Map([
   ["thidua.ballots.attendance-recorded.v1", "điểm danh"],
   ["thidua.ballots.award-decided.v1", "tặng khen thưởng"],
@@ -49,6 +49,7 @@ export const EVENT_NAMES = new Map([
   ["thidua.ballots.nomination-submitted.v1", "giới thiệu"],
   ["thidua.ballots.officer-carried-over.v1", "ghi tên Cụm trưởng, Cụm phó"],
   ["thidua.ballots.officer-election-annulled.v1", "hủy kết quả bầu Cụm trưởng, Cụm phó"],
+  ["thidua.ballots.officer-election-redated.v1", "đính chính ngày bầu Cụm trưởng, Cụm phó"],
   ["thidua.ballots.officer-recognised.v1", "công nhận Cụm trưởng, Cụm phó"],
   ["thidua.ballots.officer-term-ended.v1", "cho thôi làm Cụm trưởng, Cụm phó"],
   ["thidua.ballots.outcome-decided.v1", "kết quả bỏ phiếu"],

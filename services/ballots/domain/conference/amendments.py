@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.officers import check_moved_elections
+from services.ballots.domain.officers import check_moved_elections, redate_elections
 from services.ballots.domain.recheck.comparison import recount_all
 from services.ballots.domain.recheck.recount import retyped_count
 from services.ballots.domain.voting.counting import check_count_totals
@@ -25,6 +25,7 @@ from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
+    from services.ballots.domain.state import Cycle
 
 Events = b.ConferenceOpened | b.VoteRecorded
 
@@ -47,12 +48,26 @@ def judge_correction(item: Events, context: EventContext) -> Judgement:
         facts = {"required": [Phrase.PRESIDING], "held": sorted(context.roles)}
         return Refused(Code.ROLE_REQUIRED, facts)
     if isinstance(item, b.VoteRecorded):
-        return _judge_count(item, context)
+        return _with_redated_elections(_judge_count(item, context), context)
     if conference.resumed:
         return state_fault(Phrase.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
     if Role.CHAIR not in context.roles and item.chair_absent is None:
         return Refused(Code.REASON_REQUIRED, {"path": "/data/chair_absent"})
-    return _check_moved_acts(context) or Recorded()
+    return _check_moved_acts(context) or _with_redated_elections(Recorded(), context)
+
+
+def _with_redated_elections(judgement: Judgement, context: EventContext) -> Judgement:
+    if isinstance(judgement, Refused):
+        return judgement
+    return Recorded((*judgement.follows, *redate_elections(context, _moved_cycle(context))))
+
+
+def _moved_cycle(context: EventContext) -> Cycle:
+    """Return the cycle with the days that its steps have after the correction."""
+    frame = context.frame
+    steps = with_step(frame.recording.steps, context.event)
+    moved = replace(frame, recording=replace(frame.recording, steps=steps))
+    return replace(context.cycle, frame=moved)
 
 
 def _judge_count(item: b.VoteRecorded, context: EventContext) -> Judgement:
@@ -147,6 +162,4 @@ def _check_moved_acts(context: EventContext) -> Refused | None:
             return Refused(
                 Code.DATE_INVALID, {"given": str(context.event.day), "expected": expected}
             )
-    frame = context.frame
-    moved = replace(frame, recording=replace(frame.recording, steps=after))
-    return check_moved_elections(context, replace(context.cycle, frame=moved))
+    return check_moved_elections(context, _moved_cycle(context))

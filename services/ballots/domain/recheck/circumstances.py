@@ -55,6 +55,8 @@ class Occasion:
     tally: b.TallyPublished | None = None
     final_attendance: frozenset[str] | None = None
     final_quotas: Mapping[str, int] | None = None
+    counted_on: date | None = None
+    """The day of the outcome. A written or secret ballot may close days after it was opened."""
 
     @property
     def about(self) -> str:
@@ -114,7 +116,12 @@ def _noted(rechecks: Rechecks, cycle: Cycle, event: Event) -> Rechecks:  # noqa:
             return _with_changed(
                 rechecks,
                 lambda one: one.opening.ballot == data.ballot,
-                lambda one: replace(one, tally=data, attending=attending(one.opening, cycle)),
+                lambda one: replace(
+                    one,
+                    tally=data,
+                    attending=attending(one.opening, cycle),
+                    counted_on=one.counted_on or event.day,
+                ),
             )
         case b.ProposalRecorded(unit=unit, title=title):
             proposals = {**rechecks.proposals, (unit, title): data}
@@ -126,7 +133,11 @@ def _noted(rechecks: Rechecks, cycle: Cycle, event: Event) -> Rechecks:  # noqa:
             return _with_changed(
                 rechecks,
                 lambda one: one.opening.conference == data.conference,
-                lambda one: replace(one, day=event.stated or one.day),
+                lambda one: replace(
+                    one,
+                    day=event.stated or one.day,
+                    counted_on=one.counted_on and (event.stated or one.counted_on),
+                ),
             )
         case b.AttendanceRecorded() if event.stated is not None:
             # A list that is entered afterwards from paper describes the whole sitting.

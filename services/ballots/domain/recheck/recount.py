@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
-from services.ballots.domain.event_context import OfficeHoldersAndSeats
+from services.ballots.domain.event_context import OfficeHoldersAndSeats, departed_nominees
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.recheck.circumstances import Occasion, attending
 from services.ballots.domain.voting.ballot import Proposal
@@ -29,8 +29,9 @@ from services.ballots.domain.voting.recorded_votes import MODES, check_voters
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
+from thidua.deciding._rule_versions import DEPARTED_NOMINEE_DROPS_OUT_SINCE
 from thidua.deciding.frozen import replace
-from thidua.deciding.registry import Frame, active_members, members_since
+from thidua.deciding.registry import Frame, active_members
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
@@ -74,7 +75,12 @@ def recount_vote(
         return Recount(None)
     if previous is not None and previous.cause is not None:
         return Recount(previous.cause, previous.proposals)
-    facts = original = _original_facts(occasion, context.cycle, outcome)
+    original = _original_facts(occasion, context.cycle, outcome)
+    if version >= DEPARTED_NOMINEE_DROPS_OUT_SINCE:
+        # The outcome does not show that a nominee with too few votes had dropped out.
+        departed = _departed_nominees(occasion, ballot, context, version)
+        original = original._replace(barred=original.barred | (departed - {*outcome.reached}))
+    facts = original
 
     def events_of(facts: _Facts) -> list[EventData]:
         return build_events_for_outcome(
@@ -111,7 +117,7 @@ def recount_vote(
 def _original_facts(occasion: Occasion, cycle: Cycle, outcome: b.OutcomeDecided) -> _Facts:
     ballot = cycle.ballots[occasion.opening.ballot]
     then = _with_attendance(replace(occasion.then, frame=cycle.frame), occasion.attending)
-    # Only the other office bars a nominee that has enough votes.
+    # Only the other office or a departure bars a nominee that has enough votes.
     enough = 1 if ballot.tie else outcome.needed
     barred = {unit for unit, votes in outcome.votes.items() if votes >= enough} - {*outcome.reached}
     return _Facts(ballot, then, frozenset(barred))
@@ -166,7 +172,11 @@ def _changes(
 
     def with_members(facts: _Facts) -> _Facts:
         roll = _roll(occasion, context, version, ballot.rules.suspended_vote)
-        barred = facts.barred | _departed_nominees(occasion, ballot, context)
+        barred = facts.barred
+        if version >= DEPARTED_NOMINEE_DROPS_OUT_SINCE:
+            # A nominee that held no office was barred by its departure, which may have been withdrawn.
+            barred &= _named_officers(ballot, context)
+        barred |= _departed_nominees(occasion, ballot, context, version)
         return facts._replace(ballot=replace(facts.ballot, roll=roll), barred=barred)
 
     def with_attendance(facts: _Facts) -> _Facts:
@@ -295,12 +305,24 @@ def _roll(
     return members - upheld - {unit for unit, one in facts.suspended.items() if one.day < day}
 
 
-def _departed_nominees(occasion: Occasion, ballot: Ballot, context: EventContext) -> frozenset[str]:
+def _named_officers(ballot: Ballot, context: EventContext) -> set[str]:
+    """Return the units that have ever been named to an office of the year for which *ballot* elects."""
+    year = ballot.for_year or context.cycle.frame.year
+    term = context.view.cycle(next_year(context.cycle.frame.subject, year)).frame
+    return {step.unit for _, step in term.appointments} | {unit for _, unit, _ in term.undone}
+
+
+def _departed_nominees(
+    occasion: Occasion, ballot: Ballot, context: EventContext, version: int
+) -> frozenset[str]:
     """Return the nominees for an office that are no longer members when its term begins."""
     if ballot.about not in OFFICES or ballot.for_year is None:
         return frozenset()
     term = Frame(next_year(context.cycle.frame.subject, ballot.for_year))
-    return frozenset(ballot.nominees) - {*members_since(context.registry, term, occasion.day)}
+    day = occasion.day
+    if version >= DEPARTED_NOMINEE_DROPS_OUT_SINCE:
+        day = occasion.counted_on or day
+    return departed_nominees(context.registry, term, ballot.nominees, day)
 
 
 def _seats(ballot: Ballot, now: Ballot, context: EventContext) -> int:

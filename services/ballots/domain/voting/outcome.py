@@ -143,7 +143,7 @@ def conclude_ballot(
 
     If people counted the votes, the argument *count* holds their confirmed figures. For an election,
     *holders* says who holds the office now. A nominee that has meanwhile taken the other office
-    drops out, and a filled office is not filled again.
+    or, from judge version 12, left the cluster drops out, and a filled office is not filled again.
     """
     subject = cycle.frame.subject
     tally = build_tally(ballot, cycle, count, version)
@@ -178,9 +178,8 @@ def build_ballot_outcome_events(
     if (holder := holders.blocking_holder(ballot.places)) is not None:
         filled_reason = f"Chức danh đã có đơn vị đảm nhiệm: {holder}"
         return [b.BallotVoided(ballot=ballot.name, reason=filled_reason)]
-    return build_events_for_outcome(
-        ballot, cycle, tally, participant_count, holders.barred | {*holders.held}, version
-    )
+    barred = holders.barred | holders.departed | {*holders.held}
+    return build_events_for_outcome(ballot, cycle, tally, participant_count, barred, version)
 
 
 def build_events_for_outcome(

@@ -29,6 +29,8 @@ from services.reporting.projections.registry.members import read_registry
 from services.reporting.projections.registry.units import memberships, units
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from services.reporting.projections.year.cycles import cycles as cycle_rows
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -113,7 +115,7 @@ def preload_officers(read: ReadSnapshot, cycles: Sequence[str]) -> None:
     """Load what decides the officers of several cycles, with one query per table."""
     frames = [Frame(cycle) for cycle in cycles]
     read.preload(officer_steps, "cycle", [*cycles, *(frame.before for frame in frames)])
-    for table in (extensions, undone_namings, rulebooks):
+    for table in (cycle_rows, extensions, undone_namings, rulebooks):
         read.preload(table, "cycle", cycles)
     members = read.preload(memberships, "cluster", {frame.cluster for frame in frames})
     read.preload(units, "unit", {row["unit"] for row in members})
@@ -146,7 +148,9 @@ def read_seat_facts(read: ReadSnapshot, cycle: str) -> tuple[Registry, Frame, Fr
     """Return what the standing of a year's seats follows from: the registry, that year and the one before."""
     registry, frame, before = _read_years(read, cycle)
     rulebook = find_rulebook(read, cycle)
-    frame = replace(frame, rulebook=rulebook.rules if rulebook else None)
+    year = find_cycle(read, cycle)
+    closed_on = local_day(parse_instant(year.closed)) if year and year.closed else None
+    frame = replace(frame, rulebook=rulebook.rules if rulebook else None, closed_on=closed_on)
     return registry, frame, before
 
 

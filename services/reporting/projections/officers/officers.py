@@ -90,6 +90,15 @@ def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRo
     )
 
 
+@OFFICERS.on(b.OfficerElectionRedated, fills=False)
+def _on_election_redated(
+    entry: ProjectedEntry, data: b.OfficerElectionRedated, rows: BufferedRows
+) -> None:
+    cycle = next_year(entry.subject, data.for_year)
+    for step in rows.where(officer_steps, cycle=cycle, hash=data.election):
+        rows.put(officer_steps, **{**step, "on": data.elected_on.isoformat()})
+
+
 @OFFICERS.on(b.OutcomeDecided, fills=False)
 def _on_count_retyped(entry: ProjectedEntry, data: b.OutcomeDecided, rows: BufferedRows) -> None:
     """Restate the winners' votes. A mistyped count gets a new outcome, but no second election."""

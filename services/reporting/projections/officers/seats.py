@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, assert_never
+from typing import TYPE_CHECKING
 
 from services.reporting.projections.conference.standing import has_held_year_end
 from services.reporting.projections.officers.leadership import (
@@ -47,8 +47,8 @@ class Officers:
 
     ``chair`` and ``deputy`` are ``None`` while the office is vacant. ``deputy`` is the most recently
     appointed deputy, and ``deputies`` lists all of them in order of appointment. A unit that left or
-    merged before the year ended is only in ``history``, and so is one whose term was ``ended``. One that the
-    authority refused to recognise has the status ``refused``.
+    merged before the year ended is only in ``history``, and so is one whose term was ``ended`` or whose
+    recognition was ``refused``.
     """
 
     cycle: str
@@ -74,7 +74,7 @@ def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
     year = Frame(cycle).year
     officers = Officers(cycle, year, None, None, _history(read, cycle, seats), [])
     named = sorted(
-        ((seat.office, seat.term) for seat in seats if seat.term and _is_listed(seat)),
+        ((seat.office, seat.term) for seat in seats if seat.term and seat.holder),
         key=lambda one: _position_of(officers, one[1]),
     )
     steps = [officers.latest_step(office, term) for office, term in named]
@@ -87,16 +87,6 @@ def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
 
 def _position_of(officers: Officers, term: Term) -> int:
     return next(step.position for step in officers.history if step.hash == term.naming.by)
-
-
-def _is_listed(seat: Seat) -> bool:
-    match seat.state:
-        case "elected" | "held" | "refused":
-            return True
-        case "unfilled" | "ended" | "promoted" | "departed" | "undone":
-            return False
-        case _:
-            assert_never(seat.state)
 
 
 def _history(read: ReadSnapshot, cycle: str, seats: list[Seat]) -> list[OfficerStep]:

@@ -95,6 +95,14 @@ def _describe_winners(
             f"Đạt, theo số phiếu rồi đến xếp hạng: {listed}.",
             f"Passed, by votes and then by rank: {listed}.",
         )
+    enough = 1 if ballot.tie_round else ballot.needed or 1
+    dropped = [code for code in ballot.nominees if ballot.votes.get(code, 0) >= enough]
+    if not ballot.reached and dropped:
+        names = "; ".join(map(name_of, dropped))
+        return formatter.t(
+            f"Không đơn vị nào trúng cử: {names} đủ số phiếu nhưng không còn đủ điều kiện giữ chức danh này.",
+            f"Nobody was elected: {names} had enough votes, but can no longer hold this office.",
+        )
     if not ballot.reached and ballot.tie_round:
         return formatter.t("Không đơn vị nào có phiếu tán thành.", "Nobody received a vote.")
     if not ballot.reached:

@@ -17,6 +17,7 @@ from thidua.contracts.base import (
     Role,
     Slug,
     Year,
+    _EventHash,
     next_year,
 )
 from thidua.words._field_words import FieldWords
@@ -133,6 +134,36 @@ class OfficerElectionAnnulled(DerivedEventData):
             name="hủy kết quả bầu Cụm trưởng, Cụm phó",
             vi="Kết quả bầu {unit} làm {office} năm {for_year} bị hủy",
             en="The election of {unit} as {office} for {for_year} was annulled",
+        )
+
+
+class OfficerElectionRedated(DerivedEventData):
+    """
+    An officer's election has another day, because the record of its conference or vote was corrected.
+
+    The field *for_year* is the year of office, and *election* is the hash of the event that elected the unit.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.officer-election-redated.v1"
+    SINCE: ClassVar[int] = 12
+
+    office: Office
+    unit: Code
+    for_year: Year
+    election: _EventHash
+    elected_on: date
+
+    def touches(self, subject: str) -> tuple[str, ...]:
+        """Return the cycle of the year of office if it differs from *subject*."""
+        other = next_year(subject, self.for_year)
+        return () if other == subject else (other,)
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đính chính ngày bầu Cụm trưởng, Cụm phó",
+            vi="Ngày bầu {unit} làm {office} năm {for_year} được đính chính thành {elected_on}",
+            en="The election of {unit} as {office} for {for_year} is now dated {elected_on}",
         )
 
 

@@ -9,16 +9,15 @@ from __future__ import annotations
 
 from typing import Annotated, ClassVar, Final, Literal
 
-from pydantic import Field, StringConstraints
+from pydantic import Field
 
 from thidua.contracts._about import About
 from thidua.contracts._remedy import NOTHING_DEPENDS, YEAR_OPEN, Bilingual, Remedy
-from thidua.contracts.base import Code, EventData, LegalBasis, Reason, Role, Sha256
+from thidua.contracts.base import Code, EventData, LegalBasis, Reason, Role, Sha256, _EventHash
 from thidua.words._field_words import FieldWords
 
 _UNANSWERED: Final = Bilingual("Khi kiến nghị chưa được trả lời.", "Until a dispute is answered.")
 
-_EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
 _RECORD: Final = FieldWords("Nội dung nhập thay", "Record")
 
 

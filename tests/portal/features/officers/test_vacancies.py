@@ -208,12 +208,11 @@ class Run:
         year.send(plan, acting)
         expected = {one: [x.unit for x in self.holders(one)] for one in get_args(b.Office)}
         officers = await year.authority.api("officers")
-        steps = [
-            x for x in (officers["chair"], *officers["deputies"]) if x and x["status"] != "refused"
-        ]
+        steps = [x for x in (officers["chair"], *officers["deputies"]) if x]
         assert {
             one: [x["unit"] for x in steps if x["office"] == one] for one in expected
         } == expected
+        year.assert_same_seats()
         board = await year.text(f"/nam/{CYCLE}")
         leading = re.search(r"Hiện điều hành cụm: Đơn vị (\w+)", board)
         assert (leading or re.search(r"Cụm trưởng: Đơn vị (\w+)", board))[1] == acting
@@ -272,4 +271,27 @@ async def test_the_desks_tasks_fill_a_seat_however_it_was_emptied(tmp_path, way,
         await run.check_every_day()
         for code in (*run.members, AUTHORITY):
             assert await year.task(code, "ballot-opened|officer-|#lanh-dao") is None
+        year.mail.close()
+
+
+@pytest.mark.parametrize("office", get_args(b.Office))
+@pytest.mark.parametrize("leadership", ["vote", "appointment"])
+async def test_a_closed_year_owes_nothing_for_a_vacant_seat(tmp_path, office, leadership):
+    with time_machine.travel(morning(NAMED_ON)) as clock:
+        year = await Year(tmp_path, clock).set_up(leadership=leadership)
+        unit = {"chair": "AA", "deputy": "BB"}[office]
+        ended_on = year.wait(5)
+        year.end_term(office, unit)
+        assert any(seat.next_step for seat in year.assert_same_seats())
+        year.wait(400)
+        closing = u.CycleClosed(reason="Hết năm")
+        year.send(closing)
+        year.mails()
+
+        year.end_term(office, unit, ended_on - DAY, correction="Sai ngày")
+
+        assert not any(seat.next_step for seat in year.assert_same_seats())
+        assert not re.search("bầu bổ sung|cử một đơn vị", "".join(year.mails().values()))
+        year.send(u.CycleEventWithdrawn(event=closing.word(), item={}, reason="Đóng nhầm"))
+        assert any(seat.next_step for seat in year.assert_same_seats())
         year.mail.close()

@@ -9,6 +9,8 @@ import lxml.html
 
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
+from services.reporting.projections.officers.seats import read_seats
+from services.reporting.snapshot import read_snapshot
 from tests.notifications.service import Service
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, text_of
 from tests.portal.following.clerk import links_to_follow
@@ -125,6 +127,20 @@ class Year:
         )
         self.send(ended, **attributes)
         return ended
+
+    def assert_same_seats(self):
+        """Return today's seats, on which reporting and the judge must agree."""
+        with read_snapshot(self.desk.engine) as read:
+            seats = read_seats(read, CYCLE, self.today)
+        judged = self.desk.ledger.seats(CYCLE, self.today)
+        assert seats == judged
+        # Steps compare equal whatever their days.
+        days = [
+            [(term.named_on, term.left_on) for seat in side for term in seat.terms]
+            for side in (seats, judged)
+        ]
+        assert days[0] == days[1]
+        return seats
 
     def mails(self):
         """Return the text of the mails that go out now, by recipient."""
