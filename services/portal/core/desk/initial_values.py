@@ -62,6 +62,7 @@ _RESTATING_EVENTS: Final = (
     PledgeDraftedV3,
     InspectionRecorded,
     ClassesAdopted,
+    u.RecordingOfficeNamed,
 )
 """The events whose optional offers repeat what is recorded, such as the unit's vote or its own claim."""
 

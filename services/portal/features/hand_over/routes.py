@@ -14,8 +14,7 @@ from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, 
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import Feature
 from services.portal.core.signing.batch_review import render_batch_review
-from services.portal.core.workspace.cells import YES
-from services.portal.features.hand_over.plan import LETS_RECORD, HandOverPlan
+from services.portal.features.hand_over.plan import HandOverPlan
 from services.portal.features.officers.hand_over import PATH
 from thidua.contracts._subject import parse_subject
 
@@ -46,7 +45,7 @@ class _HandOverPages(DeskPages):
         newcomer: Annotated[str, Query(alias="moi")] = "",
     ) -> Response:
         """Render the form. A *newcomer* has just made her key, and has to say where she works."""
-        return self._render(code, cycle, {LETS_RECORD: (YES,)}, is_newcomer=bool(newcomer))
+        return self._render(code, cycle, {}, is_newcomer=bool(newcomer))
 
     async def review(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
         """Render the review, or the form again with what was typed."""
