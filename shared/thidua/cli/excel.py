@@ -16,6 +16,7 @@ from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, OutboxFolder, Source, Url, identity
+from thidua.client._neutral_names import with_neutral_names
 from thidua.client.validation import faults_in
 from thidua.errors import RejectError
 from thidua.excel.evidence import beside
@@ -214,7 +215,7 @@ def check_workbook(
                 err=True,
             )
     if events is not None and not report.faults:
-        _write_file(events, unsigned(report.events()))
+        _write_file(events, unsigned(with_neutral_names(report.events())))
     _print_report(report, as_json=as_json)
     if report.faults:
         raise typer.Exit(Exit.REFUSED)

@@ -284,7 +284,8 @@ class Client:
         """
         Upload a file for the year *subject*, and return the ``Evidence`` with which an event cites it.
 
-        *file* is a path, or the content together with a *name*. Raise ``RejectError`` if the file is refused.
+        *file* is a path, or the content together with a *name*. Without a *name*, the citation gets a neutral
+        one, because it stays in the log. Raise ``RejectError`` if the file is refused.
         An upload has no outbox: after a ``RetryError``, repeat the call, which resumes it.
         """
         identity = self._identity._after_rotation()

@@ -16,6 +16,7 @@ from pydantic import ValidationError
 from thidua._language import both
 from thidua._os_errors import os_reason
 from thidua.client._call import stop_if_cancelled
+from thidua.client._neutral_names import neutral_name
 from thidua.client.evidence import EvidenceFileError, _upload_statement, sha256_of
 from thidua.client.uploads import NotTakenError, _read_pieces, _read_range
 from thidua.client.validation import FormFaultsError, faults_in
@@ -58,7 +59,7 @@ class File:
             except OSError as error:
                 raise EvidenceFileError(self.label, os_reason(error)) from None
             self.read = partial(_read_range, self.label)
-        self.name = unicodedata.normalize("NFC", name or self.label.name)
+        self.name = unicodedata.normalize("NFC", name or neutral_name(self.sha256, self.label.name))
 
 
 def upload(

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, TypeVar
 from pydantic import Field, StringConstraints, ValidationError
 
 from thidua._language import both, concat
+from thidua.client._neutral_names import neutral_name
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Name, Sha256, Value
 from thidua.errors import MalformedError, RejectError
@@ -175,7 +176,7 @@ def upload_of(path: Path, *, aud: str, unit: str, subject: str, exp: int) -> Upl
         sha256 = sha256_of(path)
     except OSError as error:
         raise EvidenceFileError(path, error.strerror or str(error)) from None
-    name = unicodedata.normalize("NFC", path.name)
+    name = neutral_name(sha256, path.name)
     return _upload_statement(
         path, name=name, size=size, hash=sha256, aud=aud, unit=unit, subject=subject, exp=exp
     )

@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from thidua._language import both
+from thidua.client._neutral_names import repeats
 from thidua.clock import parse_rfc3339
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
@@ -110,7 +111,7 @@ class Item:
 
     def says(self, wire_type: str, subject: str, data: dict[str, Any]) -> bool:
         """Return whether the event has the given type, subject and data."""
-        return (self.type, self.subject, self.data) == (wire_type, subject, data)
+        return (self.type, self.subject) == (wire_type, subject) and repeats(data, self.data)
 
 
 @dataclass(slots=True)

@@ -7,6 +7,8 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Protocol
 
+from thidua.client._neutral_names import with_neutral_names
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
@@ -48,8 +50,10 @@ class OutboxSending:
 
     def send(self, told: RawEvent) -> Sent:
         """Queue and submit the event, and return the state it reached."""
+        # A workbook names its files so that they can be found, and not to publish those names.
+        data = with_neutral_names(told.data)
         item = self.client.publish(
-            told.type, told.subject, told.data, event_id=event_id(told), again=True
+            told.type, told.subject, data, event_id=event_id(told), again=True
         )
         return Sent(str(item.state), item.event_hash or "", item.answer or {})
 

@@ -95,7 +95,8 @@ async def test_a_path_and_bytes_give_the_evidence_that_an_event_cites(client, fa
     cited = thidua.events.Evidence(
         sha256=hashlib.sha256(PDF).hexdigest(), bytes=len(PDF), name="báo cáo.pdf"
     )
-    assert await client.upload(str(file), SUBJECT) == cited
+    neutral = cited.model_copy(update={"name": f"{cited.sha256[:8]}.pdf"})
+    assert await client.upload(str(file), SUBJECT) == neutral
     assert await client.upload(PDF, SUBJECT, name=file.name) == cited
     named = await client.upload(file, SUBJECT, name="khac.pdf", criterion="1.2")
     assert (named.name, named.criterion) == ("khac.pdf", "1.2")
@@ -103,6 +104,24 @@ async def test_a_path_and_bytes_give_the_evidence_that_an_event_cites(client, fa
     assert await client.publish(report, SUBJECT)
     [recorded] = fake.recorded
     assert recorded.data.model_dump() == report.model_dump()
+
+
+async def test_an_event_that_cited_a_file_by_its_own_name_is_repeated_under_its_id(
+    client, fake, tmp_path
+):
+    file = tmp_path / "Kỷ luật.PDF"
+    file.write_bytes(PDF)
+
+    async def report(**options):
+        cited = await client.upload(file, SUBJECT, **options)
+        event = thidua.events.ReportSubmitted(unit="LCA", kind="yearly", evidence=(cited,))
+        return await client.publish(event, SUBJECT, event_id="r1")
+
+    first = await report(name=file.name)
+    assert (await report()).position == first.position
+    assert len(fake.recorded) == 1
+    with pytest.raises(thidua.RejectError, match="r1"):
+        await report(name="khac.pdf")
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 from pydantic import Field, TypeAdapter, ValidationError
 
 from services.portal.core.forms.thresholds import INVALID_SHARE, format_proportion, parse_proportion
+from thidua.client._neutral_names import neutral_name
 from thidua.clock import LOCAL
 from thidua.contracts import base
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
@@ -48,8 +49,7 @@ class UploadedFile(base.Value):
     @property
     def anonymous_name(self) -> str:
         """A file name made from the hash and extension, which reveals no personal data."""
-        ending = self.name.rpartition(".")[2].lower()
-        return f"{self.sha256[:8]}.{ending}" if ending.isalnum() else self.sha256[:8]
+        return neutral_name(self.sha256, self.name)
 
 
 FILE: Final[TypeAdapter[UploadedFile]] = TypeAdapter(UploadedFile)
