@@ -24,6 +24,7 @@ from services.ballots.domain.recheck.comparison import published_results, result
 from services.ballots.domain.secret_ballots.drafting import (
     build_opening_event_from_draft,
     possible_trustees,
+    record_keepers,
     trustee_groups,
 )
 from services.ballots.domain.secret_ballots.progress import (
@@ -480,6 +481,11 @@ class YearEndState:
     def absent_from_last_decryption(self, kept: ElectionDrafted) -> list[str]:
         """Return the offices that gave no share to the latest result under the keys of *kept*."""
         return absent_from_last_decryption(self._context, kept)
+
+    @property
+    def record_keepers(self) -> frozenset[str]:
+        """The members that can take the authority's shares of a ballot's key."""
+        return record_keepers(self._context)
 
     def possible_trustees(self, conference: str | None, nominees: Collection[str]) -> list[str]:
         """Return the members, starting with those to suggest as trustees."""

@@ -39,6 +39,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._key_offices import units_of_office
 from thidua.deciding._rule_versions import KEYS_OF_MISSED_DECRYPTION_RETIRED_SINCE
 from thidua.deciding.offers import Offer, free_name
 from thidua.deciding.registry import name_on
@@ -421,18 +422,32 @@ def units_at_hand(context: EventContext, conference: str | None) -> tuple[str, .
     return tuple(unit for unit in context.members if unit in held.attending)
 
 
+def record_keepers(context: EventContext) -> frozenset[str]:
+    """Return the members whose staff sign with a key of the authority, and so can take its shares of a ballot's key."""
+    registry = context.registry
+    source = f"/authorities/{registry.authority}"
+    return frozenset(
+        unit
+        for key in registry.keys.values()
+        if key.owner == source and key.status == "active" and key.use == "sign"
+        for unit in units_of_office(registry, context.members, key.kid)
+    )
+
+
 def possible_trustees(
     context: EventContext, conference: str | None, nominees: Container[str]
 ) -> list[str]:
-    """Return the members, the best trustees first: present, able to sign, no nominee, and not busy presiding."""
+    """Return the members, the best trustees first: present, able to sign, no record keeper, no nominee, and not busy presiding."""
     present = units_at_hand(context, conference)
     keys = context.registry.keys.values()
     signers = {key.owner for key in keys if key.status == "active" and key.use == "sign"}
+    keepers = record_keepers(context)
     return sorted(
         context.members,
         key=lambda unit: (
             unit not in present,
             f"/units/{unit}" not in signers,
+            unit in keepers,
             unit in nominees,
             unit == context.acting,
         ),

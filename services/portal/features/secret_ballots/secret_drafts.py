@@ -96,7 +96,13 @@ def initial_draft_input(
     if kept is not None:
         data["keys_of"] = kept.ballot
     data["uuid"] = new_uuid()
-    return to_form_input(input_field_specs(task), data)
+    typed = to_form_input(input_field_specs(task), data)
+    keepers = ballots.YearEndState(request.ledger.ballots, subject, request.now).record_keepers
+    sources = {holder["source"] for group in data["trustees"] for holder in group["holders"]}
+    # With the authority's two shares, a record keeper among the units would hold three of five.
+    if kept is None and any(f"/units/{unit}" in sources for unit in keepers):
+        return {**typed, _ONE_GROUP_FIELD: ("yes",)}
+    return typed
 
 
 _NOMINATION_FIELDS: Final = ("nominees", "for_year", "previous")

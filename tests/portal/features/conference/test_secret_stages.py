@@ -343,3 +343,13 @@ async def test_the_record_keeper_that_took_the_authoritys_shares_is_named(office
     await take(chair)
     await take(chair, item="chair&cach=huy-phieu-1")
     assert (await counting_record(chair, "phieu-1")).count(remark) == 2
+
+
+async def test_the_suggested_trustees_give_the_record_keeper_no_majority_of_the_shares(offices):
+    chair = await in_session(offices)
+    keeper = (await form(chair, ELECTRONIC))["trustee/1"]
+    chair.desk.publish_event(u.RecordingOfficeNamed(name_vi=f"Đơn vị {keeper}"))
+
+    suggested = await form(chair, ELECTRONIC)
+    assert keeper not in [suggested[f"trustee/{number}"] for number in (1, 2, 3)]
+    assert suggested["keys"] == "both"

@@ -64,11 +64,15 @@ def drafting_step(
     # Only a further round has nominees that this form cannot change.
     allows_one_group = not offered.previous or len({*units} - {*nominees}) >= _UNITS_NEEDED
     options = _key_options(screen, kept, allows_one_group=allows_one_group)
+    suggested = next(iter(options))
+    # With the authority's two shares, a record keeper among the units would hold three of five.
+    if suggested == "both" and allows_one_group and screen.state.record_keepers & {*chosen}:
+        suggested = "units"
     keys = screen.cell(
         "keys",
         "choice",
         t("Ai giữ khóa kiểm phiếu", "Who holds the key"),
-        next(iter(options)),
+        suggested,
         options,
     )
     values = dict(offered) | {"nominees": nominees, "uuid": new_uuid()}
