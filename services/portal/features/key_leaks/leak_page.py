@@ -8,14 +8,19 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter, Request, Response
 
+from services.portal.core.desk.issued_tokens import valid_tokens
 from services.portal.core.desk.request_context import BACK_TO_FORM_FIELD, ROOT, DeskPages, read_form
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
+from services.portal.core.signing.findings import Question
 from services.portal.features.key_leaks.tracing import trace_leak
 from thidua.clock import local_day
+from thidua.contracts.units import KeyRevoked
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.history_cache import ReadModelProvider
@@ -74,7 +79,14 @@ class _LeakPages(DeskPages):
                     )
                     events = (request.formatter.timeline_url(), label)
                     return render_batch_review(
-                        self, request, plan, title=title, back=_PATH, typed=typed, next_page=events
+                        self,
+                        request,
+                        plan,
+                        title=title,
+                        back=_PATH,
+                        typed=typed,
+                        next_page=events,
+                        own_findings=_kept_tokens(request, self.live, plan),
                     )
             response = self.render_page(
                 "key_leak.html",
@@ -98,6 +110,23 @@ class _LeakPages(DeskPages):
             )
             response.status_code = 422 if problem or (typed and leak is None) else 200
             return response
+
+
+def _kept_tokens(
+    request: DeskRequest, live: LiveLedger, plan: EventBatchPlan
+) -> Iterator[Question]:
+    """Ask about each read token that outlives the key which issued it."""
+    t = request.formatter.t
+    events = (one.envelope for one in plan.events)
+    revoked = {one["data"]["kid"] for one in events if one["type"] == KeyRevoked.TYPE}
+    for one in valid_tokens(request.read, live, local_day(request.now)):
+        is_ended = plan.ledger.registry(one.authority).read_tokens[one.digest].is_revoked
+        if one.kid in revoked and not is_ended:
+            text = t(
+                "mã xem này vẫn dùng được sau khi thu hồi khóa đã cấp nó. Muốn chấm dứt, hãy thu hồi ở trang Quyền xem sổ.",
+                "this read token goes on working after its issuer's revocation. To end it, revoke it under Read access.",
+            )
+            yield Question(f"{one.token.name} ({one.kid}): {text}", t("Giữ mã xem này", "Keep it"))
 
 
 def _reportable_keys(request: DeskRequest, code: str) -> dict[str, Key]:

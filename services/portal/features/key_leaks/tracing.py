@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Final, Literal
 
-from services.reporting.projections.log.entries import timeline
+from services.portal.core.desk.issued_tokens import entries_of_types
 from thidua.client._key_leak import Credential, KeyLeak
 from thidua.clock import format_instant, local_day
 from thidua.contracts import units as u
@@ -14,7 +14,6 @@ from thidua.deciding._key_revocation import is_revocation_new
 from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
     from datetime import date
 
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
@@ -35,7 +34,7 @@ def trace_leak(read: ReadSnapshot, live: LiveLedger, kid: str, since: date) -> K
     if authority is None:
         return None
     found: dict[str, Credential] = {}
-    for position, signer in _granting_entries(read, live, ledger):
+    for position, signer in entries_of_types(read, live, ledger, _GRANTING_TYPES):
         if signer != kid and signer not in found:
             continue
         event = live.recorded_event(position)
@@ -52,21 +51,6 @@ def trace_leak(read: ReadSnapshot, live: LiveLedger, kid: str, since: date) -> K
     elif is_revocation_new(key, since, NEWEST):
         report = "needs-judge-version"
     return KeyLeak(kid, authority, since, report, tuple(found.values()))
-
-
-def _granting_entries(
-    read: ReadSnapshot, live: LiveLedger, ledger: Ledger
-) -> Iterator[tuple[int, str]]:
-    """Yield the position and signing key of the entries that may have made a credential, in log order."""
-    yield from sorted(
-        (position, kid)
-        for name in _GRANTING_TYPES
-        for position, kid in read.values(timeline, "position", "kid", type=name, outcome="recorded")
-        if position <= ledger.position
-    )
-    for position in range(read.position + 1, ledger.position + 1):
-        if event := live.recorded_event(position):
-            yield position, event.kid
 
 
 def _credential_from(event: Event, position: int, ledger: Ledger, since: date) -> Credential | None:

@@ -13,6 +13,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.access.guard import problem_response
 from services.access.readers import KeyDirectory
+from services.portal.core.desk.issued_tokens import valid_tokens
 from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.rendering.errors import NotFoundError
 from services.portal.core.rendering.navigation import DECIDED_RESULTS, SIGN_IN
@@ -135,14 +136,15 @@ class _AccessPages(DeskPages):
             ledger, today = request.ledger, local_day(request.now)
             if not request.source.startswith("/authorities/"):
                 raise NotFoundError(code)
-            issued = ledger.registry(code).read_tokens
+            tokens = valid_tokens(read, self.live, today)
             return self.render_page(
                 "read_tokens.html",
                 f"{ROOT}/{code}/{_READ_TOKENS}",
                 read,
                 ledger,
                 code=code,
-                tokens={digest: token for digest, token in issued.items() if token.is_valid(today)},
+                tokens=[one for one in tokens if one.authority == code],
+                keys=ledger.registry(code).keys,
                 is_available=ledger.units.version() >= ReadTokenIssued.SINCE,
                 time=format_instant(request.now) if ledger.is_sandbox else None,
             )

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse, JSONResponse
 
+from services.portal.core.desk.issued_tokens import valid_tokens
 from services.portal.core.desk.request_context import POLICY, ROOT
 from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
 from services.portal.core.rendering.formatting import Formatter
@@ -94,6 +95,7 @@ class _KeyPages:
         with self.read_models.open_snapshot() as read:
             formatter = Formatter(self.language, read)
             owners = self._possible_key_owners(ledger, formatter)
+            tokens = valid_tokens(read, self.live, local_day(ledger.now(self.clock.now())))
             keys = [
                 {
                     "kid": key.kid,
@@ -105,6 +107,11 @@ class _KeyPages:
                     "use": key.use,
                     "status": key.status,
                     "works_at": _workplace(ledger, key, formatter),
+                    "tokens": [
+                        {"authority": one.authority, "digest": one.digest, "name": one.token.name}
+                        for one in tokens
+                        if one.kid == key.kid
+                    ],
                 }
                 for authority in ledger.authorities()
                 for key in ledger.registry(authority).keys.values()

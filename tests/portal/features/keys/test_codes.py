@@ -101,6 +101,7 @@ def test_a_secretary_has_one_code_for_her_offices_until_one_of_its_keys_is_revok
         page.goto(site.url("/ban-lam-viec/khoa/thu-hoi"))
         for kid in (f"{AUTHORITY}/van-thu", "HGI/van-thu"):
             page.get_by_label(kid).check()
+        page.get_by_label("chuyển công tác").check()
         legible(page, tmp_path / "revoke.png")
         page.once("dialog", lambda dialog: dialog.accept())
         page.locator("#revoke [type=submit]").click()

@@ -141,6 +141,7 @@ def test_from_the_root_key_to_a_clerks_and_a_lost_key(page: Page, desk: OpenDesk
     )
     assert offered == ["LCA/giam-doc", "LCA/van-thu"]
     page.get_by_label("Lào Cai – Văn thư").check()
+    page.get_by_label("chuyển công tác").check()
     page.locator("#revoke [type=submit]").first.click()
     expect(page.locator("#outcome")).to_contain_text("✓")
     keys = desk.door._deciders["units"].state.fold.registry(AUTHORITY).keys

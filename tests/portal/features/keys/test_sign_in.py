@@ -35,6 +35,7 @@ def test_a_key_or_a_read_token_signs_in_and_returns_to_the_page_asked_for(tmp_pa
         official.locator("#file [type=submit]").click()
         expect(official.locator("#own-key")).to_contain_text("Đã đăng nhập")
         official.locator("#name").fill("Thanh tra Bộ")
+        official.get_by_label("Kiểm toán, thanh tra").check()
         official.locator("#issue [type=submit]").click()
         expect(official.locator("#token")).to_be_visible()
 

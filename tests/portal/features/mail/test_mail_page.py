@@ -82,6 +82,7 @@ def test_an_address_is_corrected_gets_a_reminder_and_unsubscribes(tmp_path, new_
 
         unit.goto(desk.url("/ban-lam-viec/khoa/thu-hoi"))
         unit.locator("#revocable input").first.check()
+        unit.get_by_label("chuyển công tác").check()
         unit.once("dialog", lambda dialog: dialog.accept())
         unit.get_by_role("button", name="Ký thu hồi khóa").click()
         expect(unit.locator("#mail a")).to_have_attribute("href", "/ban-lam-viec/CBG/thu-bao")

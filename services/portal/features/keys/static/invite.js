@@ -2,9 +2,10 @@
 
 import { newOneTimeKey } from "./invitation_link.js";
 import { addSlip } from "./invitation_slip.js";
+import { areTokensAnswered, endChosenTokens, showTokens } from "./issued_tokens.js";
 import { showOwnKey } from "./key_here.js";
 import { checkCode, possession } from "./key_line.js";
-import { at, onSubmit, origin, root, tell, time, words } from "./key_parts.js";
+import { at, onSubmit, origin, registered, root, tell, time, words } from "./key_parts.js";
 import { watchKey } from "./keys.js";
 import { withOwnKey } from "./registry_signing.js";
 
@@ -47,19 +48,34 @@ for (const button of document.querySelectorAll("button[data-invitation]")) {
   });
 }
 
+/** Offer the keys that a new one may replace. Revoking her own would lock the user out, so those are never among them. */
+function offerOldKeys({ held }) {
+  for (const list of document.querySelectorAll(".old-keys")) {
+    for (const box of list.querySelectorAll("[name=replaced]")) {
+      if (held.some(({ kid }) => kid === box.value)) box.closest("label").remove();
+    }
+    list.hidden = held.length === 0 || list.querySelector("[name=replaced]") === null;
+  }
+}
+
+const keys = document.querySelector(".old-keys") === null ? [] : (await registered()).keys;
+
 for (const form of document.querySelectorAll("form[data-request]")) {
+  const tokens = form.querySelector(".tokens");
+  const boxOf = ({ kid }) => [...form.querySelectorAll("[name=replaced]:checked")].find((box) => box.value === kid);
+  form.addEventListener("change", ({ target }) => target.name === "replaced" && showTokens(tokens, keys.filter(boxOf)));
   onSubmit(form.id, async ({ heard }) => {
     const key = JSON.parse(form.dataset.request);
     const expected = (await checkCode({ ...key, origin })).replaceAll("-", "");
     if (heard.value.toUpperCase().replace(/[^A-Z]/g, "") !== expected) return tell("outcome", words.otherCode, true);
-    const isComplete = await withOwnKey(words.inviter, async (publish, signer) => {
+    if (!areTokensAnswered(tokens)) return undefined;
+    const isComplete = await withOwnKey(words.inviter, async (publish) => {
       if (!form.dataset.registered) await publish("key-registered.v2", form.dataset.authority, key);
       form.dataset.registered = "yes";
-      // The signer's own key can sign nothing after its revocation, so it goes last.
-      const replaced = [...form.querySelectorAll("[name=replaced]:checked")].sort((a, b) => (a.value === signer.kid) - (b.value === signer.kid));
-      for (const box of replaced) {
-        await publish("key-revoked.v1", box.dataset.authority, { kid: box.value, reason: `Được thay bằng khóa ${key.kid}` });
-        box.checked = false;
+      for (const old of keys.filter(boxOf)) {
+        await endChosenTokens(tokens, old, publish);
+        await publish("key-revoked.v1", old.authority, { kid: old.kid, reason: `Được thay bằng khóa ${key.kid}` });
+        boxOf(old).checked = false;
       }
     });
     if (!isComplete) return undefined;
@@ -74,4 +90,5 @@ at("all")?.addEventListener("click", () => {
 at("print").addEventListener("click", () => print());
 at("local-only").hidden = !["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
 await watchKey(root, showOwnKey);
+await watchKey(root, offerOldKeys);
 at("ready").hidden = true;

@@ -1,5 +1,6 @@
 /** Revocation of lost, copied or surrendered keys, by a key of their owner or by the authority. */
 
+import { areTokensAnswered, endChosenTokens, showTokens } from "./issued_tokens.js";
 import { showOwnKey } from "./key_here.js";
 import { holderLabel, officeName, slugOf } from "./key_names.js";
 import { at, onSubmit, registered, root, tell, words } from "./key_parts.js";
@@ -31,6 +32,8 @@ const isOwn = ({ kid }) => own.some((key) => key.kid === kid);
 const revokerOf = (key) => own.find(({ source }) => source === key.source) ?? own.find(({ source }) => source === `/authorities/${key.authority}`);
 const revocable = () => rows.filter(({ key, isRevoked }) => !isRevoked && revokerOf(key));
 
+const showTickedTokens = () => showTokens(at("tokens"), revocable().filter(({ box }) => box.checked).map(({ key }) => key));
+
 function offer({ open, held }) {
   const leaks = at("leaks").querySelector("a");
   at("leaks").hidden = open === null;
@@ -44,6 +47,7 @@ function offer({ open, held }) {
   at("search").parentElement.hidden = offered.length < LONG_LIST;
   at("revoke").hidden = offered.length === 0;
   at("nobody").hidden = offered.length > 0;
+  showTickedTokens();
 }
 
 function pointToAddresses(keys) {
@@ -54,6 +58,7 @@ function pointToAddresses(keys) {
   at("mail").hidden = !words.sendsMail;
 }
 
+at("revocable").addEventListener("change", showTickedTokens);
 at("search").addEventListener("input", ({ target }) => {
   const wanted = target.value.split(/\s+/).map(slugOf);
   for (const { box, label } of rows) {
@@ -69,20 +74,25 @@ onSubmit("revoke", async ({ reason, since }) => {
   const place = ({ key }) => own.findIndex(({ kid }) => kid === key.kid);
   const ticked = revocable().filter(({ box }) => box.checked).sort((first, second) => place(first) - place(second));
   if (ticked.length === 0) return tell("outcome", words.noChoice, true);
+  if (!areTokensAnswered(at("tokens")) || !reason[0].reportValidity()) return undefined;
   if (ticked.some(({ key }) => isOwn(key)) && !confirm(words.ownQuestion)) return undefined;
   for (const row of ticked) {
     const { kid, authority } = row.key;
     const data = { kid, reason: reason.value, ...(since.value ? { suspect_from: since.value } : {}) };
-    if (!(await withOwnKey(revokerOf(row.key).source, (publish) => publish("key-revoked.v1", authority, data)))) return undefined;
+    const isRevoked = await withOwnKey(revokerOf(row.key).source, async (publish) => {
+      await endChosenTokens(at("tokens"), row.key, publish);
+      await publish("key-revoked.v1", authority, data);
+    });
+    if (!isRevoked) return undefined;
     row.isRevoked = true;
     row.label.remove();
   }
+  showTickedTokens();
   await refreshSignIn();
   pointToAddresses(ticked.map(({ key }) => key));
   return tell("outcome", `${words.done} ${ticked.map(({ key }) => holderLabel(key)).join("; ")}.`);
 });
 
-if (handedOver.length > 0) at("revoke").elements.reason.value = "Đã bàn giao vai trò thư ký";
 await watchKey(root, showOwnKey);
 await watchKey(root, offer);
 at("ready").hidden = true;

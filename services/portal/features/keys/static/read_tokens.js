@@ -11,6 +11,7 @@ const PREFIX = "thidua-read-";
 onSubmit("issue", async (fields) => {
   const name = fields.name.value.trim().normalize("NFC");
   if (showFieldError(name === "" ? [fields.name, words.noName] : null)) return;
+  if (!fields.purpose[0].reportValidity()) return;
   const token = PREFIX + base64url(crypto.getRandomValues(new Uint8Array(32)));
   const digest = base64url(new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(token))));
   const data = { digest, name, purpose: fields.purpose.value, valid_to: fields.valid_to.value || null };

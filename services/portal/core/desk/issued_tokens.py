@@ -1,0 +1,62 @@
+"""The valid read tokens, with the keys that issued them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.reporting.projections.log.entries import timeline
+from thidua.contracts import units as u
+from thidua.contracts import wire_names
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from datetime import date
+
+    from services.portal.core.ledger.ledger import Ledger, LiveLedger
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.deciding._read_tokens import ReadToken
+
+_TYPES: Final = wire_names(u.ReadTokenIssued, u.KeyRotated)
+
+
+class IssuedToken(NamedTuple):
+    """A token of an *authority*. *kid* is the key that issued it, or the one to which that key has been rotated."""
+
+    authority: str
+    digest: str
+    token: ReadToken
+    kid: str
+
+
+def valid_tokens(read: ReadSnapshot, live: LiveLedger, today: date) -> list[IssuedToken]:
+    """Return the tokens that give access *today*, in the order of their issue."""
+    ledger = live.latest_snapshot()
+    if not any(ledger.registry(code).read_tokens for code in ledger.authorities()):
+        return []
+    issued: list[IssuedToken] = []
+    for position, _ in entries_of_types(read, live, ledger, _TYPES):
+        event = live.recorded_event(position)
+        match event and event.data:
+            case u.ReadTokenIssued(digest=digest) if event:
+                token = ledger.registry(event.subject).read_tokens[digest]
+                issued.append(IssuedToken(event.subject, digest, token, event.kid))
+            case u.KeyRotated(kid=old, new_kid=new):
+                issued = [one._replace(kid=new) if one.kid == old else one for one in issued]
+            case _:
+                pass
+    return [one for one in issued if one.token.is_valid(today)]
+
+
+def entries_of_types(
+    read: ReadSnapshot, live: LiveLedger, ledger: Ledger, types: Sequence[str]
+) -> Iterator[tuple[int, str]]:
+    """Yield the position and signing key of the recorded entries of these *types*, also those that the read models lack so far."""
+    yield from sorted(
+        (position, kid)
+        for name in types
+        for position, kid in read.values(timeline, "position", "kid", type=name, outcome="recorded")
+        if position <= ledger.position
+    )
+    for position in range(read.position + 1, ledger.position + 1):
+        if (event := live.recorded_event(position)) and event.type in types:
+            yield position, event.kid
