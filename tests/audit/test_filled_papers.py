@@ -31,6 +31,7 @@ pytestmark = [pytest.mark.foreign, pytest.mark.timeout(900)]
 TEXTS = {
     "day": "5/2/2025",
     "amount": "1.500.000",
+    "tick": "x",
     "person": "Bà Zxq Thị A",
     "line": "Zxq đã ghi",
     "text": "Zxq viết đoạn đầu.\nZxq viết đoạn hai, có số 12,5.\nZxq viết xong!",

@@ -44,7 +44,7 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
-    "recoveries": partial(prove_recoveries, release="f96114f7"),
+    "recoveries": partial(prove_recoveries, release="c138cd2b"),
     "named-faults": prove_named_faults,
     "silent-share": prove_silent_share,
     "first-hour": prove_first_hour,
@@ -53,7 +53,8 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,
     "not-root": prove_not_root,
-    "upgrade": partial(prove_upgrade, release="f96114f7"),
+    "upgrade": partial(prove_upgrade, release="c138cd2b"),
+    "upgrade-from-0.12": partial(prove_upgrade, release="f96114f7"),
     "upgrade-from-0.11": partial(prove_upgrade, release="e3d00996"),
     "upgrade-from-0.10": partial(prove_upgrade, release="2a5b6284"),
     "upgrade-from-0.9": partial(prove_upgrade, release="4137f1e7", is_practice=True),

@@ -18,10 +18,7 @@ ENTRANCE = """
 AsyncClient AuditReport Client Code Dropped FormFaultsError HistoryLostError IdUsedError ReadError Reading Recorded Refused
 RejectError Rejected Result RetryError StopError ThiduaError Trial Waiting audit_log connect events reads testing
 """
-READS = (
-    "Ballot CitedFile Officer Officers Pledge RankedUnit Ranking Report ScoreReason Signature Task"
-)
-ADDED = {f"thidua.reads.{name}" for name in READS.split()}
+ADDED = set()
 """The public names that no recorded release has. The model of an event type needs no line."""
 
 

@@ -16,7 +16,7 @@ from urllib.parse import quote
 import httpx
 from fastapi.routing import iter_route_contexts
 
-from services.portal.core.documents.details import Details
+from services.portal.core.documents.details import TICK, Details
 from services.portal.core.documents.provenance import Provenance
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.features.documents.dossier import build_dossier
@@ -215,6 +215,8 @@ class _Typist:
         number = zlib.crc32(key.encode())
         if blank.kind == "day":
             return f"{self._time + timedelta(days=number % 9 + 1):%d/%m/%Y}"
+        if blank.kind == "tick":
+            return TICK
         if blank.kind == "amount":
             return f"{number % 900 + 100}000"
         if blank.is_shared:

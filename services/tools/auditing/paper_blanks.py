@@ -2,8 +2,8 @@
 The search for the details with which the log gives an auditor's paper.
 
 A builder asks for each blank by key, so a mark typed into each shows where the blanks are. Some details also
-change other text: a date decides the salary, and a deputy signs below a further line. For those, values from the
-paper are tried. A value counts only as far as the paper rebuilt with it then matches.
+change other text: a date decides the salary, a tick adds a total, and a deputy signs below a further line. For
+those, values from the paper are tried. A value counts only as far as the paper rebuilt with it then matches.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import DraftingInstruction, Signature
 from services.portal.core.documents.dates import format_date
-from services.portal.core.documents.details import Details
+from services.portal.core.documents.details import TICK, Details
 from services.portal.core.rendering.errors import InvalidDetailError
 from services.reporting.projections.registry.body_names import SHORT_BLANK
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
@@ -77,7 +77,7 @@ class BlankSearch:
         """Return what the paper has in its blanks, and where else it differs."""
         if self._bare(self._held) == self._bare(self._plain):
             return (), ()
-        texts = [one for one in self._asked.values() if one.kind not in _SAMPLES]
+        texts = [one for one in self._asked.values() if one.kind not in {*_SAMPLES, "tick"}]
         best = self._search(
             one for one in texts if one.kind == "text" or not (one.is_optional or one.assumed)
         )
@@ -157,6 +157,8 @@ class BlankSearch:
         texts = [text for line in lines for cell in line.cells for text in cell]
         if blank.kind == "day":
             values = ["/".join(day) for text in texts for day in _DAY.findall(text)]
+        elif blank.kind == "tick":
+            values = ["", TICK]
         elif blank.kind == "amount":
             values = ["0", *(amount for text in texts for amount in _AMOUNT.findall(text))]
         elif blank.key.rpartition("/")[2].startswith("chuc-vu") or blank.key.startswith("chuc-vu/"):

@@ -22,10 +22,13 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from datetime import date
 
-Kind = Literal["line", "person", "text", "day", "amount"]
+Kind = Literal["line", "person", "text", "day", "amount", "tick"]
 FIELD_PREFIX: Final = "ghi/"
 """What precedes a detail's key in the name of a form field."""
 MAX_LENGTH: Final = 10_000
+TICK: Final = "x"
+"""The text of a detail that is ticked."""
+_OF_ONE_VERSION: Final = frozenset({"so", "ngay"})
 _HONORIFIC: Final = re.compile(r"^(?:ông|bà|đồng chí|đ/c)\s+", re.IGNORECASE)
 _AMOUNT: Final = re.compile(r"[0-9]{1,12}|[0-9]{1,3}(?:[., ][0-9]{3}){1,3}")
 
@@ -55,6 +58,7 @@ class Details:
     blanks: dict[str, Blank] = field(default_factory=dict, repr=False)
     document: str = ""
     assumptions: Mapping[str, str] = field(default_factory=dict, repr=False)
+    version: int = 0
 
     @classmethod
     def from_form(cls, form: Mapping[str, tuple[str, ...]]) -> Details:
@@ -62,9 +66,13 @@ class Details:
         names = (name for name in form if name.startswith(FIELD_PREFIX))
         return cls({name.removeprefix(FIELD_PREFIX): form[name][0] for name in names})
 
-    def of_document(self, name: str) -> Details:
-        """Return the same details for the document whose own keys begin with *name*."""
-        return replace(self, document=f"{name}/")
+    def of_document(self, name: str, version: int = 0) -> Details:
+        """
+        Return the same details for the document whose own keys begin with *name*.
+
+        Each *version* of a corrected document has its own number and date, and shares the other texts.
+        """
+        return replace(self, document=f"{name}/", version=version)
 
     def assuming(self, texts: Mapping[str, str]) -> Details:
         """Return the same details, in which the blanks with these keys have these *texts* unless others are typed."""
@@ -109,7 +117,17 @@ class Details:
             raise InvalidDetailError(self._full(key), label, *fix)
         return int(re.sub(r"\D", "", typed)) if typed else None
 
+    def is_ticked(self, key: str, label: str) -> bool:
+        """Return whether the user confirms *label*; raise :class:`InvalidDetailError` if the text is no tick."""
+        typed = self._ask(key, label, "tick", is_optional=True)
+        if typed and typed != TICK:
+            fix = f"Hãy ghi “{TICK}” hoặc để trống.", f"Enter “{TICK}”, or leave it empty."
+            raise InvalidDetailError(self._full(key), label, *fix)
+        return bool(typed)
+
     def _full(self, key: str) -> str:
+        if self.version and key in _OF_ONE_VERSION:
+            return f"{self.document}sua-{self.version}/{key}"
         return key if "/" in key else self.document + key
 
     def _ask(

@@ -8,7 +8,10 @@ from typing import TYPE_CHECKING
 from services.portal.core.documents.blocks import Letterhead, place_and_date
 from services.portal.core.documents.names import slug
 from services.portal.core.documents.signers import symbol_by_name
-from services.reporting.projections.recording.offices import find_authority_office
+from services.reporting.projections.recording.offices import (
+    find_authority_office,
+    find_office_place,
+)
 from services.reporting.projections.registry.body_names import SHORT_BLANK, parent_by_name
 from services.reporting.projections.registry.letterheads import letterhead
 from thidua.clock import local_day
@@ -68,15 +71,28 @@ def unit_letterhead(data: DocumentData, sign: str, unit: str) -> Letterhead:
 def issuing_place(data: DocumentData, issuer: str | None) -> str:
     """Return the place at which the authority, or another *issuer*, signs."""
     if issuer == data.cluster_name:
-        known = letterhead(data.read, data.officers.chair).place or data.office.place
-        return known or place_of(data, data.cluster, issuer)
+        return _place_of_chair(data)
     known = None if issuer else find_authority_office(data.read, data.authority).place
     return known or place_of(data, body_key(data, issuer), issuer or data.authority_name)
 
 
-def place_of(data: DocumentData, key: str, body: str) -> str:
+def _place_of_chair(data: DocumentData) -> str:
+    """Return where the chair signs for the cluster. The place of another unit, such as the former chair, is never used."""
+    chair = data.officers.chair
+    usual = find_authority_office(data.read, data.authority).place or ""
+    if chair is None:
+        return place_of(data, data.cluster, data.cluster_name, usual)
+    known = letterhead(data.read, chair).place or find_office_place(
+        data.read, data.authority, chair
+    )
+    return known or place_of(data, chair, data.unit_full_name(chair), usual)
+
+
+def place_of(data: DocumentData, key: str, body: str, assumed: str = "") -> str:
     """Return the place of issue of a *body* for which the log has none."""
-    return data.details.line(f"dia-danh/{key}", f"Địa danh: {body}", SHORT_BLANK * 3)
+    return data.details.line(
+        f"dia-danh/{key}", f"Địa danh: {body}", SHORT_BLANK * 3, assumed=assumed
+    )
 
 
 def body_key(data: DocumentData, issuer: str | None) -> str:

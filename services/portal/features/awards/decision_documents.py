@@ -18,18 +18,20 @@ from services.portal.core.documents.blocks import (
 from services.portal.core.documents.body import assemble_document, list_with_introduction
 from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.decisions import closing_articles, reward_clause
+from services.portal.core.documents.extracts import as_extract_if_partial
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.meetings import cite_minutes
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.subjects import YEAR
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
 from services.portal.features.conference.minutes import proposing_conference
-from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.projections.awards.award_queries import decisions_of_day, read_awards
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.registry.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )
+from thidua.deciding._awards import has_council_approved
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -158,6 +160,9 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
         *annex,
         *list_with_introduction(Paragraph("Thay đổi sau ngày ký:"), ended),
     )
+    if awards[0].decision and awards[0].decided_on:
+        recorded = decisions_of_day(data.read, data.authority, awards[0].decided_on)
+        document = as_extract_if_partial(document, awards[0].decision, len(awards), recorded)
     grants = (
         Grant(award.unit, data.unit_full_name(award.unit), code, reward, is_recorded=award.paid)
         for award, reward in zip(awards, rewards, strict=True)
@@ -168,9 +173,12 @@ def build_award_decision(data: DocumentData) -> OfficialDocument:
 
 def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> str:
     """Return who proposed a decision. The log has no proposal for an award that replaces another."""
-    if all(award.replaces for award in awards):
+    is_rejected = any(_was_rejected(data, award) for award in awards)
+    # What the authority's own offices rejected, it cannot be assumed to have passed on to a superior.
+    is_unknown = is_rejected and issuer not in {None, data.cluster_name}
+    if is_unknown or all(award.replaces for award in awards):
         return data.details.line("nguoi-de-nghi", "Theo đề nghị của")
-    if not issuer and _involves_council(data, awards[0].award):
+    if not issuer and not is_rejected and _involves_council(data, awards[0].award):
         return f"{data.cluster_name} và Hội đồng Thi đua - Khen thưởng"
     if not issuer:
         return data.cluster_name
@@ -179,6 +187,18 @@ def _proposer(data: DocumentData, awards: list[Award], issuer: str | None) -> st
     if awards[0].proposal_position and (held := proposing_conference(data, awards[0])):
         return f"Hội nghị tại Biên bản {cite_minutes(data, held)}"
     return data.apply_cluster_terms("các đơn vị trong Cụm")
+
+
+def _was_rejected(data: DocumentData, award: Award) -> bool:
+    """Return whether the unit's dossier failed its appraisal, or the council did not approve the award."""
+    facts = read_award_progress(data.read, data.cycle).facts
+    dossier = facts.dossiers.get(award.unit)
+    if dossier and dossier.result == "not-qualified":
+        return True
+    vote = facts.votes.get((award.unit, award.award))
+    return bool(
+        vote and facts.regulation and not has_council_approved(vote, facts.regulation.council)
+    )
 
 
 def _involves_council(data: DocumentData, code: str) -> bool:

@@ -16,10 +16,12 @@ from services.portal.core.documents.decisions import (
     requested_action,
     reward_clause,
 )
+from services.portal.core.documents.extracts import as_extract_if_partial
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening, unit_document_opening
 from services.portal.core.documents.signatures import signature_block, unit_head_signature
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
+from services.reporting.projections.awards.award_queries import decisions_of_day
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.registry.body_names import submission_addressee
 
@@ -117,6 +119,9 @@ def build_commendation_decision(data: DocumentData) -> OfficialDocument:
         *split_paragraphs(end_with_full_stop(proposal.achieved)),
         *closing_articles(data, issuer, reward, f"{unit} và {recipient}"),
     )
+    if proposal.decision and proposal.decided_on:
+        recorded = decisions_of_day(data.read, data.authority, proposal.decided_on)
+        document = as_extract_if_partial(document, proposal.decision, 1, recorded)
     is_recorded = proposal.state == "decided"
     grant = Grant(proposal.unit, proposal.name_vi, code, amount, is_recorded, proposal.commendation)
     return replace(document, grants=(grant,))

@@ -74,6 +74,11 @@ def corrected_conferences(data: DocumentData) -> list[str]:
     return [name for name in opened_conferences(data) if _changes(replace(data, about=name))]
 
 
+def later_corrections(data: DocumentData) -> list[int]:
+    """Return the positions of the corrections after the first, each of which changed the note."""
+    return sorted({cause.position for change in _changes(data) for cause in change.causes})[1:]
+
+
 def build_corrections_note(data: DocumentData) -> OfficialDocument | None:
     """Build the note: each correction with its author and reason, and the values before and after it."""
     changes, conference = _changes(data), find_conference(data)

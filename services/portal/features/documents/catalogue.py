@@ -17,6 +17,7 @@ from services.portal.features.awards import proposal_documents as proposal
 from services.portal.features.commendations import documents as commendation
 from services.portal.features.conference import corrections_note, minutes
 from services.portal.features.conference import documents as conference
+from services.portal.features.documents import versions
 from services.portal.features.inspections import documents as inspection
 from services.portal.features.officers import documents as recognition
 from services.portal.features.pledge import documents as launch
@@ -53,6 +54,7 @@ class DocumentKind:
     ``filled`` lists the subjects for which it is more than an outline; the others are only reached by address.
     ``notes`` gives what the pages say beside it, which is no part of the signed text.
     ``annulled`` lists the subjects whose documents keep their addresses, but belong in no dossier.
+    ``corrections`` returns the log positions at which its record was corrected, if its sources do not tell.
     """
 
     code: str
@@ -68,6 +70,7 @@ class DocumentKind:
     filled: Callable[[DocumentData], list[str]] | None = None
     notes: Callable[[DocumentData], Iterator[str]] | None = None
     annulled: Callable[[DocumentData], list[str]] | None = None
+    corrections: Callable[[DocumentData], list[int]] | None = None
 
 
 _YEAR_RESULTS: Final = ("ranking", "approval", "proposal", "award")
@@ -85,18 +88,18 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", scoring.units_with_scoring_table, scoring.self_score_sheet, is_list=True, sources=recorded.self_score_log_positions),
         DocumentKind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", scoring.year_if_cross_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.cross_check_plan_log_positions),
         DocumentKind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", scoring.cross_checked_units, scoring.cross_check_minutes, is_list=True, sources=recorded.score_log_positions),
-        DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", scoring.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions, rests_on=("ranking",)),
-        DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions, rests_on=_YEAR_RESULTS),
+        DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", scoring.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions, rests_on=("ranking",), corrections=versions.of_ranking),
+        DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", cluster_report.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions, rests_on=_YEAR_RESULTS, corrections=versions.of_cluster_report),
         DocumentKind("giay-moi", "Giấy mời hội nghị", "Invitation", conference.convened_conferences, conference.build_conference_invitation, sources=recorded.position_reader_for_table(conferences, about="conference")),
         DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", conference.questions_with_slip, conference.build_ballot_paper),
         DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", counting.finished_ballots, counting.build_counting_minutes_document, label=counting.record_label, annulled=counting.annulled_ballots, sources=recorded.ballot_log_positions, rests_on=("ballot",)),
-        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, corrections_note.minutes_with_pointer, sources=recorded.conference_log_positions, rests_on=("approval", "ballot", "proposal")),
-        DocumentKind("dinh-chinh-bien-ban", "Bản đính chính biên bản", "Note of corrections to the minutes", corrections_note.corrected_conferences, corrections_note.build_corrections_note),
-        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_YEAR_RESULTS),
-        DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", proposal.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions, rests_on=_YEAR_RESULTS, filled=lambda _: []),
+        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", minutes.opened_conferences, corrections_note.minutes_with_pointer, sources=recorded.conference_log_positions, rests_on=("approval", "ballot", "proposal"), corrections=versions.of_minutes),
+        DocumentKind("dinh-chinh-bien-ban", "Bản đính chính biên bản", "Note of corrections to the minutes", corrections_note.corrected_conferences, corrections_note.build_corrections_note, corrections=corrections_note.later_corrections),
+        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", proposal.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions, rests_on=_YEAR_RESULTS, corrections=versions.of_submission),
+        DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", proposal.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions, rests_on=_YEAR_RESULTS, filled=lambda _: [], corrections=versions.of_submission),
         DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", proposal.proposed_units, proposal.build_council_minutes, rests_on=("proposal", "award"), filled=lambda _: []),
         DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", proposal.units_with_returned_dossier, proposal.build_dossier_return_letter),
-        DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", proposal.year_if_awards_decided, proposal.build_award_notice, is_list=True, rests_on=("award",)),
+        DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", proposal.year_if_awards_decided, proposal.build_award_notice, is_list=True, rests_on=("award",), corrections=versions.of_awards),
         DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label, notes=decision.left_out_notes, rests_on=("proposal", "award")),
         DocumentKind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_request, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.position_reader_for_table(commendations, about="commendation")),
         DocumentKind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
@@ -120,7 +123,8 @@ def build_document(
         if subject is None:
             return None
         data = replace(data, about=subject)
-    own = (details or Details()).of_document(f"{data.cluster}/{kind.code}/{data.about}")
+    name = f"{data.cluster}/{kind.code}/{data.about}"
+    own = (details or Details()).of_document(name, _version(kind, data))
     paper = kind.write(replace(data, details=own))
     if paper is None:
         return None
@@ -139,6 +143,15 @@ def build_document(
     # The note follows the signatures, ahead of any annex.
     body = list(takewhile(lambda block: not isinstance(block, Annex), paper.blocks))
     return replace(paper, blocks=(*body, note, *paper.blocks[len(body) :]))
+
+
+def _version(kind: DocumentKind, data: DocumentData) -> int:
+    """Return the log position of the last correction of a document's record, or 0."""
+    if kind.corrections:
+        return max(kind.corrections(data), default=0)
+    if kind.sources:
+        return max(versions.of_entries(data, kind.sources(data)), default=0)
+    return 0
 
 
 def list_document_subjects(

@@ -54,6 +54,7 @@ _NUMBER: Final = a.Column("TT", 12, figures=True)
 _HEIGHT_TO_SIGN: Final = 11
 _DIVISION_KINDS: Final = ("ban", "phòng", "tổ", "trung tâm")
 _RECIPIENTS: Final = {"individual": "cá nhân", "division": "tập thể"}
+_ERASED: Final = "(đã xóa thông tin)"
 _ROMAN: Final = [tens + ones for tens in ("", "X", "XX") for ones in ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")][1:]  # fmt: skip
 
 
@@ -120,8 +121,8 @@ def _lacks_data(row: Row, title: Honour) -> bool:
     )
 
 
-def _counted(title: Honour, rows: Sequence[Row]) -> str:
-    return f"{_award(title)} cho {len(rows):02} {_RECIPIENTS[title.recipient]}"
+def _counted(title: Honour, count: int) -> str:
+    return f"{_award(title)} cho {count:02} {_RECIPIENTS[title.recipient]}"
 
 
 def _recipients(awards: Sequence[tuple[Honour, list[Row]]]) -> str:
@@ -140,8 +141,9 @@ class Papers:
         awards = [(title, sitting.recipients(title)) for title in sitting.rules.titles]
         # Documents name the collectives first.
         awards.sort(key=lambda award: award[0].recipient != "division")
-        self._own = [(title, rows) for title, rows in awards if rows and not title.upward]
-        self._upward = [(title, rows) for title, rows in awards if rows and title.upward]
+        awards = [award for award in awards if sitting.recipient_count(award[0])]
+        self._own = [(title, rows) for title, rows in awards if not title.upward]
+        self._upward = [(title, rows) for title, rows in awards if title.upward]
 
     @property
     def names(self) -> list[str]:
@@ -169,7 +171,10 @@ class Papers:
 
     def _begin(self, name: str) -> None:
         sitting = self._sitting
-        self._details = self._details.of_document(f"ca-nhan-{sitting.office}-{sitting.part}/{name}")
+        # A correction does not change when the council met.
+        version = 0 if name == "bien-ban" else sitting.corrections
+        document = f"ca-nhan-{sitting.office}-{sitting.part}/{name}"
+        self._details = self._details.of_document(document, version)
 
     def _line(self, key: str, label: str, usual: str | None = None, empty: str = DOTS) -> str:
         """Return a typed detail, or else its *usual* text, which the field shows as assumed. A key that ends in a slash is the office's."""
@@ -273,7 +278,7 @@ class Papers:
     def _list(
         self, title: Honour, rows: Sequence[Row], *more: tuple[a.Column, Callable[[Row], str]]
     ) -> a.Table:
-        """Return a numbered table of recipients, with *more* columns."""
+        """Return a numbered table of recipients, with *more* columns. Those who were erased share its last line."""
         room = 148 - sum(column.width for column, _ in more)
         cells: list[tuple[a.Column, Callable[[Row], str]]] = [
             (a.Column("Tập thể", room), lambda row: self._recipient(row.record))
@@ -290,6 +295,9 @@ class Papers:
         lines = tuple(
             (str(number), *(cell(row) for _, cell in cells)) for number, row in enumerate(rows, 1)
         )
+        if erased := self._sitting.erased[title.short]:
+            who = f"{erased:02} {_RECIPIENTS[title.recipient]} {_ERASED}"
+            lines += (("", who, *[""] * (len(cells) - 1)),)
         return a.Table(
             title.name_vi, (_NUMBER, *(column for column, _ in cells)), lines, is_introduced=True
         )
@@ -415,7 +423,9 @@ class Papers:
         yield a.Paragraph(f"Chủ trì: {details.person(*chair)}")
         yield a.Paragraph(f"Thư ký: {details.person(*secretary)}")
         considered = [
-            (title, rows) for title in sitting.rules.titles if (rows := self._candidates(title))
+            (title, rows)
+            for title in sitting.rules.titles
+            if (rows := self._candidates(title)) or sitting.erased[title.short]
         ]
         for numeral, (title, rows) in zip(_numerals(considered), considered, strict=False):
             yield a.Heading(
@@ -477,8 +487,9 @@ class Papers:
             "DANH SÁCH", about, of, f"số {issued[0]} {format_date(issued[1])} của {issuer}"
         )
         for numeral, (title, rows) in zip(_numerals(awards), awards, strict=False):
+            count = self._sitting.recipient_count(title)
             yield a.Heading(
-                f"{numeral}{self._full_name(title)} ({len(rows):02} {_RECIPIENTS[title.recipient]})"
+                f"{numeral}{self._full_name(title)} ({count:02} {_RECIPIENTS[title.recipient]})"
             )
             yield self._list(
                 title, rows, *([(a.Column("Thành tích", 62), self._grounds(title))] * has_grounds)
@@ -514,11 +525,14 @@ class Papers:
         yield a.LegalBases((*self._bases(), powers), f"{_COUNCIL} {self._office}")
         yield a.Heading("QUYẾT ĐỊNH:", centred=True)
         merit = f"đã có thành tích trong năm {self._year} (có danh sách kèm theo)"
+        conferred = tuple(
+            f"Tặng {_counted(title, sitting.recipient_count(title))}" for title, _ in self._own
+        )
         if is_single:
-            yield a.Paragraph(f"Tặng {_counted(*self._own[0])} {merit}.", "Điều 1.")
+            yield a.Paragraph(f"{conferred[0]} {merit}.", "Điều 1.")
         else:
             yield a.Paragraph(f"Khen thưởng các {who} {merit}:", "Điều 1.")
-            yield a.BulletList(tuple(f"Tặng {_counted(title, rows)}" for title, rows in self._own))
+            yield a.BulletList(conferred)
         yield a.Paragraph(
             f"Tiền thưởng tính theo mức lương cơ sở {self._money(sitting.salary)} đồng, chi từ quỹ thi đua, khen thưởng của cơ quan:",
             "Điều 2.",
@@ -531,7 +545,7 @@ class Papers:
             )
         )
         is_whole = all(title.multiple is not None for title, _ in self._own)
-        deducted = sum(sitting.deductions.values())
+        deducted = sitting.deducted
         less = f", trừ số tiền đã chi theo Quyết định số {self._other_decisions} ({display_number(deducted)} đồng)"
         is_known = is_whole and sitting.salary
         total = amount_with_words(sitting.total) if is_known else f"{self._money(0)} đồng"
@@ -574,7 +588,7 @@ class Papers:
         own, lines, steps = signer_title_for_organisation(issuing_body(superior)).in_full, [], {}
         for title, rows in self._upward:
             name, issuer = self._conferred(title)
-            award = _counted(with_fields(title, {"name_vi": name}), rows)
+            award = _counted(with_fields(title, {"name_vi": name}), len(rows))
             is_own = is_same_name(issuer, own)
             lines.append(f"Quyết định tặng {award}" if is_own else f"Trình {issuer} tặng {award}")
             steps[is_own] = "quyết định" if is_own else "trình cấp có thẩm quyền khen thưởng"
@@ -612,6 +626,11 @@ class Papers:
             )
             for number, (key, row) in enumerate(paid, 1)
         ]
+        if rest := sitting.total - sum(sitting.rewards.values()):
+            erased = [(title, rows) for title, rows in self._own if sitting.erased[title.short]]
+            who = f"{_recipients(erased).capitalize()} {_ERASED}"
+            titles = "; ".join(f"{t.name_vi} ({sitting.erased[t.short]:02})" for t, _ in erased)
+            lines.append(("", who, "", titles, display_number(rest), ""))
         widths = {"Tập thể, cá nhân": 38, "Đơn vị": 26, "Danh hiệu, khen thưởng": 28}
         columns = (
             _NUMBER,

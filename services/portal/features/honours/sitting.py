@@ -215,6 +215,34 @@ class Sitting:
         )  # fmt: skip
         self.rows = dict(zip(self.records, evaluation.rows, strict=True))
         self.places = evaluation.places
+        if self.signed_sheet and not self.signed_sheet.is_whole:
+            self._keep_signed_results(self.signed_sheet)
+
+    def _keep_signed_results(self, signed: SignedSheet) -> None:
+        """Undo what an erasure alone has changed for the others, through a quota or a division's members."""
+        frozen = self.decisions.matched_rows(signed)
+        if not self._has_terms_of(signed) or not len(frozen) == len(signed.rows) == len(self.rows):
+            return
+
+        def considered(record: Record) -> Record:
+            shorts = record.entries.keys() - set(self.left_out)
+            return replace(record, decided=[], entries={s: record.entry(s) for s in shorts})
+
+        if any(
+            considered(row.record) != considered(frozen[k].record) for k, row in self.rows.items()
+        ):
+            return
+        for key, row in self.rows.items():
+            for short, result in row.results.items():
+                if short in frozen[key].granted:
+                    result.outcome = result.outcome if result.is_granted else "granted"
+                elif result.is_granted or result.is_open:
+                    result.outcome = "no-place" if short in self.places else "ineligible"
+
+    def _has_terms_of(self, signed: SignedSheet) -> bool:
+        old = signed.decision
+        terms = (self.rules.digest, self.council_size, self.left_out, self.salary)
+        return terms == (old.rules, old.council_size, old.left_out, old.salary)
 
     def scope_key(self, title: u.Honour) -> str:
         return f"pham-vi/{self.year}/{self.part}/{title.short}"
@@ -426,6 +454,19 @@ class Sitting:
         """Return the rows that get a title, or are proposed for it."""
         return [row for row in self.rows.values() if title.short in row.granted]
 
+    @property
+    def erased(self) -> Counter[str]:
+        """The number of each title's recipients whom the signed decision has, but whose rows were erased."""
+        return self._unchanged.unseen if self._unchanged else Counter()
+
+    @property
+    def drops_erased(self) -> bool:
+        """Whether signing would correct a decision that has erased recipients, who cannot be in the new one."""
+        return bool(self.signed_sheet and self.signed_sheet.unseen and not self._unchanged)
+
+    def recipient_count(self, title: u.Honour) -> int:
+        return len(self.recipients(title)) + self.erased[title.short]
+
     @cached_property
     def deductions(self) -> dict[str, int]:
         """The share of each row's reward that other decisions pay."""
@@ -448,7 +489,21 @@ class Sitting:
 
     @property
     def total(self) -> int:
-        return sum(self.rewards.values())
+        """What this decision pays, also to recipients who were erased after it was signed."""
+        return self._unchanged.decision.reward if self._unchanged else sum(self.rewards.values())
+
+    @property
+    def deducted(self) -> int:
+        """What other decisions pay of the rewards, also of erased recipients."""
+        if self._unchanged:
+            return self._unchanged.decision.deducted
+        return sum(self.deductions.values())
+
+    @property
+    def corrections(self) -> int:
+        """The number of this decision's earlier versions that had other results than the present ones."""
+        roots = {version.root for version in self.decisions.versions(self.part)}
+        return len(roots) - 1 if self._unchanged else len(roots)
 
     @property
     def is_empty(self) -> bool:
@@ -554,11 +609,9 @@ class Sitting:
         signed = self.signed_sheet
         if signed is None:
             return None
-        old = signed.decision
-        terms = (self.rules.digest, self.council_size, self.left_out, self.salary)
         awards = self.decisions.awards(signed)
         is_same = (
-            terms == (old.rules, old.council_size, old.left_out, old.salary)
+            self._has_terms_of(signed)
             and len(awards) == sum(bool(facts.granted) for facts in signed.rows.values())
             and _grounds(awards) == _grounds(self._facts)
         )
@@ -603,7 +656,7 @@ class Sitting:
             left_out=self.left_out,
             others=tuple(each.sheet.root for each in self.decisions.others(self.part)),
             taken=self.taken,
-            deducted=sum(self.deductions.values()),
+            deducted=self.deducted,
             last_serial=max([self.decisions.last_serial, *serials]) * self.allows_several,
         )
 

@@ -112,13 +112,17 @@ class YearDecisions:
                     keys[row] = key
                     used.add(key)
 
+    def matched_rows(self, signed: SignedSheet) -> dict[str, DecidedRecord]:
+        """Return the rows of a decision's sheet that the list still has, by the key of their record."""
+        return {key: signed.rows[row] for row, key in self._keys[signed.sheet.root].items()}
+
     def awards(self, signed: SignedSheet) -> dict[str, DecidedRecord]:
         """Return the rows in which a decision gave or proposed something, by the key of the record in the list."""
-        keys = self._keys[signed.sheet.root]
-        found = {key: signed.rows[row] for row, key in keys.items() if signed.rows[row].granted}
+        matched = self.matched_rows(signed)
+        found = {key: facts for key, facts in matched.items() if facts.granted}
         if signed.unseen:
             # A row was erased. If its person is still in the list, only the list tells what they got.
-            for key in self._records.keys() - keys.values():
+            for key in self._records.keys() - matched.keys():
                 record = self._records[key]
                 if held := [s for s in record.titles.get(self._year, ()) if s in signed.unseen]:
                     found[key] = DecidedRecord(record, tuple(held))

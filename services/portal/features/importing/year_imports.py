@@ -176,10 +176,28 @@ def _replacing(year: YearEditor, key: str, value: str, *rows: str) -> list[Draft
     return [*((other,) for other in year.draft if other.startswith(rows)), (key, value)]
 
 
+def _superseded_item_rows(year: YearEditor, table: ScoringTableV5) -> Iterator[str]:
+    """Yield the typed rows of bonus and minus items that would repeat an item of *table*, or undo the file's."""
+    drafted = _drafted_table(year)
+    keeps_items = drafted is not None and drafted.adjustments == table.adjustments
+    names = {comparable(item.name_vi) for item in table.adjustments.values()}
+    for row in {key.rpartition("/")[0] for key in year.draft if key.startswith(f"{ITEMS}/")}:
+        code = row.removeprefix(f"{ITEMS}/")
+        if code.startswith("+"):
+            name = year.cells.get(f"{row}/ten")
+            is_kept = name is None or comparable(name.text) not in names
+        else:
+            is_kept = keeps_items and code in table.adjustments
+        if not is_kept:
+            yield f"{row}/"
+
+
 def _table_changes(year: YearEditor, table: ScoringTableV5) -> list[DraftChange]:
     recorded = year.request.ledger.frame(year.cycle).rulebook
     text = table.model_dump_json(exclude_none=True, exclude_unset=True)
-    changes = _replacing(year, IMPORTED_TABLE, text, "tieu-chi/", f"{ITEMS}/")
+    changes = _replacing(
+        year, IMPORTED_TABLE, text, "tieu-chi/", *_superseded_item_rows(year, table)
+    )
     is_same = recorded is not None and recorded.scoring.model_dump() == table.model_dump()
     return [*changes[:-1], (IMPORTED_TABLE,)] if is_same else changes
 

@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.blocks import BulletList, Paragraph
 from services.portal.core.documents.body import assemble_document
+from services.portal.core.documents.extracts import as_extract_if_partial
 from services.portal.core.documents.legal_bases import decision_number
 from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signatures import authority_signature_blocks
 from services.portal.core.documents.subjects import YEAR
-from services.reporting.projections.officers.officers import list_officer_steps
+from services.reporting.projections.officers.officers import list_officer_steps, recognitions_of_day
 from services.reporting.projections.officers.seats import read_seats
 from thidua.text import display_date
 
@@ -59,7 +60,7 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
         for officer in officers
     ]
     offices = ", ".join(dict.fromkeys(office for office, _ in named))
-    return assemble_document(
+    document = assemble_document(
         data,
         "Quyết định công nhận",
         *decision_opening(
@@ -77,6 +78,11 @@ def build_officer_recognition_decision(data: DocumentData) -> OfficialDocument:
         ),
         *authority_signature_blocks(data, "Như Điều 2"),
     )
+    numbers = {decision_number(officer.basis or "") for officer in officers}
+    if decided_on is None or len(numbers) > 1 or not (decision := officers[0].basis):
+        return document
+    recorded = recognitions_of_day(data.read, data.authority, decided_on)
+    return as_extract_if_partial(document, decision, len(officers), recorded)
 
 
 def _promotion(data: DocumentData, recognised: list[Term]) -> list[Paragraph]:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import ROUND_HALF_UP, Decimal
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.blocks import Column, Paragraph, Table
+from services.portal.core.documents.names import slug
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.reports.earlier_results import values_until
 from services.reporting.projections.pledge.pledge_queries import find_pledge
@@ -46,6 +47,8 @@ class ReportedFigure:
     previous: Mapping[str, Decimal]
     carried_over: Mapping[str, Decimal]
     """What each unit's earlier years add towards a cumulative target."""
+    is_summed: bool = False
+    """Whether the units' values add up. Neither a name nor a measure tells a count from an average."""
 
     @property
     def is_rate(self) -> bool:
@@ -57,9 +60,14 @@ class ReportedFigure:
         """Whether the values are verdicts, which have no total."""
         return self.target is not None and self.target.is_pass_fail
 
+    @property
+    def has_total(self) -> bool:
+        """Whether the whole cluster has a value."""
+        return self.is_summed or (self.is_rate and not self.is_pass_fail)
+
     def sum_or_mean(self, values: Collection[Decimal]) -> Decimal | None:
-        """Return the sum of *values*, or their mean if the figure is a rate."""
-        if not values or self.is_pass_fail:
+        """Return the mean of a rate's *values*, their sum if they add up, or else ``None``."""
+        if not values or not self.has_total:
             return None
         total = sum(values, Decimal(0))
         return (total / len(values)).quantize(_HUNDREDTH, ROUND_HALF_UP) if self.is_rate else total
@@ -89,12 +97,23 @@ def collect_reported_figures(data: DocumentData) -> list[ReportedFigure]:
         old_code = comparable_code(target, old_targets) if target else code
         previous = old_values.get(old_code, {}) if old_code else {}
         earlier = carried_over(data.read, data.cycle, code)
-        figures.append(
-            ReportedFigure(
-                figure_name(code, target), target, values.get(code, {}), previous, earlier
-            )
+        figure = ReportedFigure(
+            figure_name(code, target), target, values.get(code, {}), previous, earlier
         )
+        figures.append(replace(figure, is_summed=_adds_up(data, code, figure)))
     return figures
+
+
+def _adds_up(data: DocumentData, code: str, figure: ReportedFigure) -> bool:
+    """Ask whether a figure's values add up, if there is anything to add."""
+    if figure.is_rate or figure.is_pass_fail:
+        return False
+    if not (figure.values or figure.previous):
+        return True
+    heading = _figure_heading(figure)
+    # A corrected pledge may give the code to another target.
+    key = f"cong-{code}-{slug(heading)}"
+    return data.details.is_ticked(key, f"Cộng số liệu của các đơn vị: {heading}")
 
 
 def comparable_code(target: PledgeTarget, old_targets: Mapping[str, PledgeTarget]) -> str | None:
@@ -128,7 +147,7 @@ def _by_figure(reported: Mapping[tuple[str, str], ReportedValue]) -> dict[str, d
 
 def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
     """Return the table with one row for each figure of the whole cluster, and a note on how it is computed."""
-    compares = any(figure.previous and not figure.is_pass_fail for figure in figures)
+    compares = any(figure.previous and figure.has_total for figure in figures)
     rows = []
     for number, figure in enumerate(figures, 1):
         target = figure.target
@@ -158,14 +177,14 @@ def summary_table(data: DocumentData, figures: list[ReportedFigure]) -> list[Blo
         Column("Số đơn vị đạt", 18 if compares else 24, figures=True),
     )
     note = data.apply_cluster_terms("Số liệu toàn Cụm là tổng của các đơn vị đã báo cáo.")
-    if all(figure.is_rate or figure.is_pass_fail for figure in figures):
+    if not any(figure.is_summed for figure in figures):
         note = data.apply_cluster_terms("Tỷ lệ toàn Cụm là số bình quân của các đơn vị đã báo cáo.")
     elif any(figure.is_rate for figure in figures):
         note += " Tỷ lệ phần trăm là số bình quân của các đơn vị."  # fmt: skip
     if any(f.previous and f.previous.keys() != f.values.keys() for f in figures):
         note += " Mức tăng, giảm chỉ tính các đơn vị có số liệu cả hai năm."
     table = Table("Kết quả từng chỉ tiêu", columns, tuple(rows), is_introduced=True)
-    has_totals = any(figure.values and not figure.is_pass_fail for figure in figures)
+    has_totals = any(figure.values and figure.has_total for figure in figures)
     return [table, Paragraph(note)] if has_totals else [table]
 
 
@@ -202,7 +221,8 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
         _format_number(data, figure.sum_or_mean(figure.values.values())),
         figure.sum_or_mean(figure.previous.values()),
     )
-    rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *comparison_cells(*overall, figure.year_on_year_change), ""))  # fmt: skip
+    if figure.has_total:
+        rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *comparison_cells(*overall, figure.year_on_year_change), ""))  # fmt: skip
     earlier = (
         Column(f"Năm {data.formatter.year(data.year - 1)}", 24, figures=True),
         Column("Tăng, giảm", 22, figures=True),
@@ -214,7 +234,7 @@ def detail_table(data: DocumentData, figure: ReportedFigure) -> Table:
         *(earlier if figure.previous else ()),
         Column("Đánh giá", 28 if figure.previous else 34),
     )
-    return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
+    return Table(_figure_heading(figure), columns, tuple(rows), has_total=figure.has_total)
 
 
 def _expected_units(data: DocumentData, figure: ReportedFigure) -> set[str]:

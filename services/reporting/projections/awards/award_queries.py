@@ -166,6 +166,16 @@ def cycles_with_awards(read: ReadSnapshot) -> set[str]:
     return {cycle for (cycle,) in read.values(awards, "cycle", state={"decided"})}
 
 
+def decisions_of_day(read: ReadSnapshot, authority: str, day: str) -> list[str]:
+    """Return the decision of each award and commendation that is dated *day* in any of an authority's cycles."""
+    return [
+        decision
+        for table in (awards, commendations)
+        for cycle, decision in read.values(table, "cycle", "decision", decided_on=day)
+        if decision and parse_subject(cycle).authority == authority
+    ]
+
+
 def rewards_in_force(read: ReadSnapshot, authority: str) -> list[Reward]:
     """Return the paid awards, and then the paid commendations, that are in force in all of an authority's cycles."""
     return [

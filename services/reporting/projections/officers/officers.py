@@ -19,6 +19,7 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
+from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 from thidua.deciding._officers import STATUS_AFTER, OfficerDecision
 from thidua.deciding.evolve import with_officer
@@ -248,6 +249,16 @@ def list_officer_steps(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
         for row in read.rows(officer_steps, cycle=cycle)
     ]
     return sorted(steps, key=lambda step: step.position)
+
+
+def recognitions_of_day(read: ReadSnapshot, authority: str, day: str) -> list[str]:
+    """Return the decision of each recognition that is dated *day* in any of an authority's cycles."""
+    rows = read.rows(officer_steps, status="recognised", on=day)
+    return [
+        row["basis"]
+        for row in rows
+        if row["basis"] and parse_subject(row["cycle"]).authority == authority
+    ]
 
 
 def list_elected_units(read: ReadSnapshot, cycle: str) -> list[str]:

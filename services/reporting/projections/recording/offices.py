@@ -138,6 +138,21 @@ def find_authority_office(read: ReadSnapshot, authority: str) -> Office:
     return office._replace(parent=None, place=None) if is_unit else office
 
 
+def find_office_place(read: ReadSnapshot, authority: str, unit: str) -> str | None:
+    """Return the place of issue that *unit* last gave as the recording office, if it has been that office."""
+    for row in reversed(read.rows(recording_offices, authority=authority)):
+        spellings = (
+            name[column]
+            for name in read.rows(unit_names, unit=unit)
+            for column in ("name_vi", "short_vi")
+        )
+        is_named = not row["unit"] and any(is_same_name(row["name_vi"], x) for x in spellings)
+        if row["unit"] == unit or is_named:
+            place: str | None = row["place"]
+            return place
+    return None
+
+
 def credited_office(read: ReadSnapshot, authority: str, kid: str, position: int) -> str | None:
     """Return the name of the office that held the authority's key *kid* at a log position, if one is named."""
     default = find_office(read, authority, position).name_vi

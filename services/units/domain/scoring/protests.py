@@ -283,7 +283,7 @@ def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Off
     """
     Yield the actions with which a unit can protest against its cross-checked points, bonuses and penalties.
 
-    A protest on a criterion is prefilled with the unit's self-assessed points.
+    A protest is prefilled with what the unit itself claimed, and one against a penalty with no points.
     """
     cycle, subject = context.cycle, context.frame.subject
     used_names = {name for owner, name in cycle.protests if owner == unit}
@@ -299,7 +299,9 @@ def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Off
         yield Offer(protest, subject, input_fields)
     for (owner, contested), adjustment in cycle.adjustments.items():
         if owner == unit:
-            claimed = ZERO if adjustment.kind == "minus" else adjustment.points
+            claimed = cycle.claims.get((unit, contested), adjustment.points)
+            if adjustment.kind == "minus":
+                claimed = ZERO
             against = s.AdjustmentProtested(
                 unit=unit, protest=name, adjustment=contested, claimed=claimed, reason=TEXT
             )

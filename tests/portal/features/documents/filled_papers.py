@@ -13,7 +13,7 @@ from tests.portal.features.workspace.office import (
     day,
 )
 
-TEXTS = {"day": day("28/12"), "amount": "1.500.000", "person": "Bà Zxq Thị A"}
+TEXTS = {"day": day("28/12"), "amount": "1.500.000", "person": "Bà Zxq Thị A", "tick": "x"}
 FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"})
 
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
+from services.portal.core.documents.details import TICK, Details
 from services.portal.core.documents.provenance import Provenance
 from services.portal.core.documents.word import to_word
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
@@ -46,9 +47,11 @@ def snapshot(log: list[tuple[int, bytes]]) -> Iterator[ReadSnapshot]:
     engine.dispose()
 
 
-def document(read: ReadSnapshot, kind: str, about: str = "ca-nam") -> WordFile:
+def document(
+    read: ReadSnapshot, kind: str, about: str = "ca-nam", details: Details | None = None
+) -> WordFile:
     boxes = BallotArchiveCache(lambda: 0, lambda *_: iter(()))
-    paper = build_document(read, boxes, DOCUMENT_KINDS[kind], CYCLE, about)
+    paper = build_document(read, boxes, DOCUMENT_KINDS[kind], CYCLE, about, details)
     return read_word(to_word(paper, Provenance(read.position, None, sandbox=False)))
 
 
@@ -174,7 +177,8 @@ def test_the_pledge_has_the_signed_target_and_its_revision_in_an_annex(read: Rea
 
 
 def test_the_clusters_report_totals_figures_and_compares_like_with_like(read: ReadSnapshot) -> None:
-    file = document(read, "bao-cao-tong-ket")
+    summed = {"BGPB/bao-cao-tong-ket/ca-nam/cong-du-khach-so-luot-khach-nghin-luot": TICK}
+    file = document(read, "bao-cao-tong-ket", details=Details(summed))
     assert ["1", "Số lượt khách (nghìn lượt)", REVISED, "450", "150", "+30", "1/2"] in rows(file)  # fmt: skip
     assert ["4", "Sở Văn hóa, Thể thao và Du lịch Lào Cai", "320", "–", "–", "Đạt"] in rows(file)
     assert ["7", "Sở Văn hóa, Thể thao và Du lịch Sơn La", "130", "100", "+30", "Chưa đạt"] in rows(

@@ -227,3 +227,20 @@ async def test_the_officers_of_a_first_list_without_a_year_are_those_of_this_yea
     path = f"/ban-lam-viec/{office.code}/nhap/don-vi"
     text, _ = await upload(office.client, path, xlsx(rows_of(rows)))
     assert f"khi bạn mở năm {LAST_YEAR + 1}" in text
+
+
+@pytest.mark.parametrize("draft", [WITHOUT_TABLE, SET_UP], ids=["first table", "second table"])
+@pytest.mark.parametrize(
+    "own", ["", "\nII | Điểm thưởng | 3\n1 | Mô hình mới | 3"], ids=["", "items"]
+)
+async def test_an_imported_table_keeps_the_items_that_were_typed(office, draft, own):
+    name = "Sáng kiến được công nhận"
+    row = {"ten": name, "loai": "bonus", "moi-lan": "0,5", "toi-da": "2"}
+    typed = draft | {f"muc-diem/+0/{key}": text for key, text in row.items()}
+    table = "TT | Nội dung | Điểm\nI | Nhiệm vụ | 100\n1 | Kế hoạch | 60\n2 | Báo cáo | 40"
+    _, changes = await import_into(office, "bang-diem", xlsx(rows_of(table + own)), typed)
+
+    events, _ = await office.plan({k: v for k, v in (typed | changes).items() if v is not None})
+
+    assert str(events).count(name) == 1
+    assert ("Mô hình mới" in str(events)) == bool(own)

@@ -7,7 +7,14 @@ import re
 import pytest
 
 from tests.portal.features.scoring.desk_pages import desk_of, shown
-from tests.portal.features.workspace.office import text_of
+from tests.portal.features.workspace.office import (
+    SET_UP,
+    day,
+    new_cluster,
+    scores,
+    scoring_table,
+    text_of,
+)
 from tests.portal.support.moments import chair_answers, chair_opens
 
 
@@ -58,3 +65,19 @@ async def test_there_is_nothing_to_protest_against_once_scoring_is_closed(
     page = await desk_of("LSN", tmp_path_factory, chair_opens)
     assert "/score-protested." not in page
     assert "Kiến nghị" not in text_of(parts(page)[0])
+
+
+async def test_a_protest_against_a_lowered_bonus_claims_what_the_unit_asked_for(tmp_path):
+    item = {"code": "sk", "name_vi": "Sáng kiến", "kind": "bonus", "maximum": "2"}
+    table = scoring_table(("1", 60), ("2", 40), bonus_cap="5", adjustment_items=[item])
+    authority = new_cluster(tmp_path)
+    await authority.sign(SET_UP | {"quy-che/bang-diem": table})
+    unit = authority.unit("DD")
+    await unit.sign(scores("tu-cham", DD=(58, 38)) | {"tu-cham/DD/sk": "2"})
+    await authority.sign(
+        scores(DD=(58, 38)) | {"cum-cham/DD/sk": "1,5", "diem/ngay-cham": day("15/11")}
+    )
+
+    [path] = set(re.findall(r'href="([^"]+/adjustment-protested[^"]+)"', await unit.tab("diem")))
+
+    assert re.search(r'name="claimed"[^>]* value="2,0"', (await unit.client.get(path)).text)

@@ -45,7 +45,8 @@ function show() {
   for (const field of fields()) {
     const key = keyOf(field);
     const text = typed[key] ?? carried[key];
-    if (field !== document.activeElement) field.value = text ?? field.defaultValue;
+    if (field.type === "checkbox") field.checked = text === field.value;
+    else if (field !== document.activeElement) field.value = text ?? field.defaultValue;
     field.closest("label")?.querySelector("[data-assumed]")?.toggleAttribute("hidden", text !== undefined);
     field.closest("label")?.querySelector("[data-carried]")?.toggleAttribute("hidden", !(key in carried));
   }
@@ -89,7 +90,8 @@ async function load(file) {
 document.addEventListener("input", ({ target }) => {
   if (!target.name?.startsWith(PREFIX)) return;
   const { typed, carried } = stored();
-  store({ ...typed, [keyOf(target)]: target.value.trim() || undefined }, carried);
+  const isCleared = target.type === "checkbox" && !target.checked;
+  store({ ...typed, [keyOf(target)]: (!isCleared && target.value.trim()) || undefined }, carried);
 });
 // An emptied field shows its assumed value again, because that is what the document prints.
 document.addEventListener("focusout", ({ target }) => {
