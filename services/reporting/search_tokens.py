@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from functools import lru_cache
+from hashlib import sha256
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
@@ -42,6 +43,11 @@ def _encode_word(word: str) -> str:
 def event_type_token(event_type: str) -> str:
     """Return the token that stands for all versions of an event type."""
     return f"{_RESERVED}t{''.join(event_type.split('.')[1:3]).replace('-', '')}"
+
+
+def title_token(regulation: str, code: str) -> str:
+    """Return the token that stands for a title of a *regulation*, which is named ``AUTHORITY/YEAR``."""
+    return f"{_RESERVED}a{sha256(f'{regulation}/{code}'.encode()).hexdigest()[:12]}"
 
 
 def indexed_words(texts: Iterable[str]) -> str:

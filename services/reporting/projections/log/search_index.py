@@ -19,10 +19,11 @@ from services.reporting.columns import (
 from services.reporting.free_text import free_texts
 from services.reporting.full_text import FULL_TEXT
 from services.reporting.projection import Projection
-from services.reporting.search_tokens import event_type_token, indexed_words
+from services.reporting.search_tokens import event_type_token, indexed_words, title_token
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as sb
 from thidua.contracts import units as u
+from thidua.contracts._subject import parse_subject
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
@@ -54,15 +55,18 @@ search_units = define_table(
     "Latest name of each unit, under which its events are indexed",
     code_column("unit", key=True),
     text_column("words", *_WORDS),
+    text_column("full_words", "các từ của tên đầy đủ, không dấu", "the words of its full name"),
 )
 search_names.info[FULL_TEXT] = search_entries.info[FULL_TEXT] = True
 
-SEARCH = Projection("search", "Tìm kiếm", "Search", 1, search_names, search_entries, search_units)
+SEARCH = Projection("search", "Tìm kiếm", "Search", 2, search_names, search_entries, search_units)
 
 _NOT_INDEXED: Final = frozenset(
     {b.VoteCast, u.EvidenceStoredV2, u.EvidenceChecked, *get_args(sb.SecretBallotsEvent)}
 )
 """The most frequent event types. Nobody writes text in them."""
+_TITLE_FIELDS: Final = ("award", "title", "to", "about")
+"""The fields in which the events of a cycle name a title by its code."""
 
 
 @SEARCH.on_all
@@ -75,16 +79,20 @@ def _index_entry(entry: ProjectedEntry, data: EventData | None, rows: BufferedRo
     elif isinstance(data, u.UnitRegisteredV2 | u.UnitRenamedV2):
         names = indexed_words((data.name_vi, data.short_vi, data.name_en or "", data.unit))
         rows.put(search_names, position=entry.position, words=names)
-        rows.put(search_units, unit=data.unit, words=indexed_words((data.short_vi,)))
+        short, full = (indexed_words((name,)) for name in (data.short_vi, data.name_vi))
+        rows.put(search_units, unit=data.unit, words=short, full_words=full)
     texts = list(dict.fromkeys(text for _, text in free_texts(data)))
     year = [f"năm {entry.year}"] if "/" in entry.subject else []
     unit = rows.get(search_units, getattr(data, "unit", None) or entry.unit or "")
-    # The name of the event type is looked up by the query, so rewording it changes no row.
-    words = (
+    # The query looks up the names of the event type and the title, so rewording them changes no row.
+    words = [
         indexed_words((*texts, *year)),
         event_type_token(entry.type),
         unit["words"] if unit else "",
-    )
+    ]
+    if titles := _title_tokens(entry, data):
+        # A decision names its recipient in full. For all events, that would double the index.
+        words += [*titles, unit["full_words"] if unit else ""]
     rows.put(
         search_entries,
         position=entry.position,
@@ -92,3 +100,11 @@ def _index_entry(entry: ProjectedEntry, data: EventData | None, rows: BufferedRo
         text="\n".join(texts),
         words=" ".join(words),
     )
+
+
+def _title_tokens(entry: ProjectedEntry, data: EventData) -> list[str]:
+    subject = parse_subject(entry.subject)
+    if not subject.is_cycle:
+        return []
+    codes = (value for name, value in data if name in _TITLE_FIELDS and isinstance(value, str))
+    return [title_token(f"{subject.authority}/{subject.year}", code) for code in codes]

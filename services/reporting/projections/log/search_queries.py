@@ -12,12 +12,19 @@ from services.reporting.name_order import name_key
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.search_index import search_entries, search_names
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.registry.changed_names import name_versions
 from services.reporting.projections.registry.units import clusters, unit_names
-from services.reporting.search_tokens import contains_phrase, event_type_token, tokenise
+from services.reporting.projections.year.cycles import cycles
+from services.reporting.search_tokens import (
+    contains_phrase,
+    event_type_token,
+    title_token,
+    tokenise,
+)
 from thidua.words.events import EVENTS, event_name
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Iterable, Iterator
 
     from sqlalchemy import ColumnElement, Table
 
@@ -90,11 +97,12 @@ def find_entries(
     """
     Return matching entries, newest first among equally good matches, optionally only those of some *types*.
 
-    A phrase may occur in the entry's free text, its unit's name, its year or the name of its event type.
+    A phrase may occur in the entry's free text, its unit's name, its year, or the name of its event type or title.
     """
     index, connection = read.table(search_entries), read.connection
+    names = [*_event_type_names().items(), *_title_names(read)]
     conditions = [
-        build_match_condition(connection, index, [_with_event_types(p) for p in query.phrases])
+        build_match_condition(connection, index, [_with_tokens(p, names) for p in query.phrases])
     ]
     if types:
         conditions.append(index.c.type.in_(types))
@@ -103,7 +111,7 @@ def find_entries(
     total = connection.execute(
         select(func.count()).select_from(index).where(*conditions)
     ).scalar_one()
-    is_phrase = build_match_condition(connection, index, [_with_event_types(query.whole)])
+    is_phrase = build_match_condition(connection, index, [_with_tokens(query.whole, names)])
     rows = connection.execute(
         select(index.c.position, index.c.text)
         .where(*conditions)
@@ -131,12 +139,21 @@ def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[b
     return positions
 
 
-def _with_event_types(phrase: SearchPhrase) -> list[SearchPhrase]:
-    """Return the search alternatives for *phrase*: the phrase itself, and the index tokens of event types whose names contain it."""
-    named = (
-        (token,) for token, name in _event_type_names().items() if contains_phrase(name, phrase)
-    )
-    return [phrase, *named]
+def _with_tokens(
+    phrase: SearchPhrase, names: Iterable[tuple[str, SearchPhrase]]
+) -> list[SearchPhrase]:
+    """Return the search alternatives for *phrase*: the phrase itself, and the index tokens whose *names* contain it."""
+    named = ((token,) for token, name in names if contains_phrase(name, phrase))
+    return [phrase, *dict.fromkeys(named)]
+
+
+def _title_names(read: ReadSnapshot) -> Iterator[tuple[str, SearchPhrase]]:
+    """Yield the index token of each year's titles with each present or former name."""
+    years = {f"{authority}/{year}" for authority, year in read.values(cycles, "authority", "year")}
+    for regulation, titles in read.values(name_versions, "named", "names", named=years):
+        for code, names in titles.items():
+            token = title_token(regulation, code)
+            yield from ((token, tokenise(name)) for name in names if name)
 
 
 @cache

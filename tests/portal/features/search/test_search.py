@@ -125,3 +125,25 @@ async def test_a_long_text_is_folded_to_two_lines_and_whole_in_the_file(
     assert '<details class="long">' in page.text
     assert '<summary class="told">Dòng một\nDòng hai' in page.text
     assert Page.read(page.text).faults == []
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "Cờ thi đua của Bộ",
+        '"co thi dua cua bo" lao cai',
+        "cờ thi đua Sở Văn hóa, Thể thao và Du lịch Lào Cai",
+    ],
+)
+async def test_an_award_is_found_by_its_title_and_its_unit(
+    typed: str, client: httpx.AsyncClient
+) -> None:
+    awards = (await client.get(f"/v1/cycles/{CYCLE}/awards")).json()["data"]["rows"]
+    links = Page.read((await client.get("/tim", params={"q": f"tặng {typed}"})).text).links
+    found = {
+        (one["unit"], one["award"])
+        for one in awards
+        if f"/su-kien/{one['decision_position']}" in links
+    }
+    assert ("LCA", "co-bo") in found
+    assert {title for _, title in found} == {"co-bo"}
