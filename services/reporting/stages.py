@@ -120,9 +120,22 @@ def cycle_stages(
             past.append("done" if is_reached or any(cell.position for cell in cells) else "skipped")
     # The cluster is between two stages until the next one's season.
     waiting = {code for code, stage in stages.items() if any(step in early for step in stage.steps)}
-    return [
+    found = [
         Stage(code, past[index])
         if closed or index < current
         else Stage(code, "now" if index == current and code not in waiting else "ahead")
         for index, code in enumerate(stages)
     ]
+    return [_named_after_its_steps(stage, board, milestones, unused) for stage in found]
+
+
+def _named_after_its_steps(
+    stage: Stage, board: Board, milestones: Collection[str], unused: Collection[str]
+) -> Stage:
+    """Name the first stage after the registration if the year needs no pledge, or went by without one."""
+    if stage.code != "pledge" or any(name in milestones for name in _STAGES["pledge"].ended_by):
+        return stage
+    is_answered = any(row.cell("pledge").position for row in board.rows)
+    if "pledge" in unused or (stage.state == "done" and not is_answered):
+        return stage._replace(code="registration")
+    return stage

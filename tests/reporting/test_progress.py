@@ -170,3 +170,10 @@ def test_a_closed_year_ends_its_awards_without_a_notice(proposed, reached, state
         "awards",
         state,
     )
+
+
+@pytest.mark.parametrize("unused", [(), ("pledge",)])
+def test_no_stage_is_done_for_a_pledge_that_nobody_drafted(unused):
+    board = progress("2020-12-01", steps=done("registration"), milestones={"ranking": RX})
+    assert cycle_stages(board, {"ranking"}, unused)[0] == ("registration", "done")
+    assert cycle_stages(board, {"ranking", "pledge-sent"})[0] == ("pledge", "done")

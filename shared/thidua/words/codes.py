@@ -43,6 +43,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
     },
     "stage": {
         "pledge": ("Giao ước", "Pledge"),
+        "registration": ("Đăng ký thi đua", "Registration"),
         "mid-year": ("Sơ kết", "Mid-year review"),
         "reports": ("Báo cáo, tự chấm", "Reports and self-scores"),
         "cross-check": ("Chấm chéo", "Cross-check"),
