@@ -39,6 +39,7 @@ from services.reporting.projections.registry.organisations import (
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.year_kinds import cluster_year_kind, year_kinds_under
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
+from services.reporting.projections.scoring.tie_figures import read_tie_figures
 from services.reporting.projections.scoring.total_parts import name_part
 from services.reporting.projections.voting.ballot_queries import ballot_names
 from services.reporting.projections.voting.conclusion import (
@@ -70,6 +71,7 @@ if TYPE_CHECKING:
     from services.reporting.outdated_marks import OutdatedResult
     from services.reporting.progress import Board, Cell, PendingStep
     from services.reporting.projections.awards.award_queries import Award
+    from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
     from services.reporting.projections.scoring.total_parts import TotalPart
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.snapshot import ReadSnapshot
@@ -558,11 +560,14 @@ class Formatter:
         suffix = self.t(" một phần", " in part") if is_partial else ""
         return self.label("protest outcome", outcome) + suffix
 
-    def tie_note(self, tie: str, other: str = "") -> str:
-        """Return how equal totals were ranked. *other* names the unit with the same total."""
-        level = self.t(f"Bằng điểm với {other}", f"A tie with {other}")
-        if not other:
-            level = self.t("Bằng điểm", "A tie")
+    def tie_note(self, ranking: Ranking, lower: RankedUnit, unit: str | None = None) -> str:
+        """Return how the row *lower* was ranked against the one above. The note for one of the two units names the other."""
+        upper = ranking.rows[ranking.rows.index(lower) - 1]
+        own, other = (upper, lower) if unit == upper.unit else (lower, upper)
+        tie = lower.tie or "equal"
+        level = self.t("Bằng điểm", "A tie")
+        if unit:
+            level += f" {self.t('với', 'with')} {self.name(other.unit)}"
         equal = f"{level}, {self.t('đồng hạng', 'of equal rank')}"
         sequel = {
             "conference": (
@@ -577,7 +582,19 @@ class Formatter:
         }
         if tie in sequel:
             return equal + self.t(*sequel[tie])
-        return f"{level}, {self.t('phân định theo', 'decided by')} {self.label('tie', tie)}."
+        note = f"{level}, {self.t('phân định theo', 'decided by')} {self.label('tie', tie)}"
+        figures = read_tie_figures(self._read, ranking, upper, lower) if self._read else None
+        if figures is None:
+            return f"{note}."
+        if figures.part:
+            note += f" “{figures.part}”"
+        mine, theirs = (
+            self.format_date(value.isoformat())
+            if isinstance(value, date)
+            else self.points(str(value))
+            for value in (figures.by_unit[own.unit], figures.by_unit[other.unit])
+        )
+        return f"{note}: {mine} {self.t('so với', 'against')} {theirs}."
 
     def void_reason(self, reason: str | None) -> str:
         """Return why a ballot is void: the judge's reason in the page's language, or what a person wrote."""

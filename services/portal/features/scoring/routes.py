@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -33,6 +34,7 @@ from services.reporting.projections.scoring.score_queries import (
     read_unit_scores,
     score_positions,
 )
+from services.reporting.projections.scoring.self_scores import read_self_scores
 from services.reporting.projections.scoring.total_parts import parts_beside_reasons
 from services.reporting.projections.voting.eligibility_at_vote import eligibility_at_the_vote
 from services.reporting.snapshot import ReadSnapshot
@@ -81,11 +83,18 @@ def _pages(site: Site, language: str) -> APIRouter:
             rules = rulebook_of_ranking(read, found_ranking) if found_ranking else None
             previous = find_ranking(read, next_year(cycle, parse_subject(cycle).year - 1))
             lines = found_ranking.rows if found_ranking else []
-            own = {line.unit: line.self_score for line in lines if line.has_self_score}
+            claimed = {unit: one.bonus for unit, one in read_self_scores(read, cycle).items()}
+            # The chart compares these with the totals, which include the bonus.
+            own = {
+                line.unit: str(Decimal(line.self_score) + claimed.get(line.unit, 0))
+                for line in lines
+                if line.has_self_score
+            }
             return {
                 "ranking": found_ranking,
                 "old_ranks": {line.unit: line.rank for line in previous.rows} if previous else {},
                 "parts_beside_reasons": parts_beside_reasons,
+                "has_claimed_bonus": any(claimed.get(unit) for unit in own),
                 "chart": ranking_chart(lines, own),
                 "exemptions": exemptions_of_ranking(read, found_ranking),
                 "exemption_sentence": exemption_sentence,

@@ -8,6 +8,7 @@ import pytest
 
 from tests.portal.features.scoring.desk_pages import desk_of, shown
 from tests.portal.features.workspace.office import (
+    CYCLE,
     SET_UP,
     day,
     new_cluster,
@@ -65,6 +66,25 @@ async def test_there_is_nothing_to_protest_against_once_scoring_is_closed(
     page = await desk_of("LSN", tmp_path_factory, chair_opens)
     assert "/score-protested." not in page
     assert "Kiến nghị" not in text_of(parts(page)[0])
+
+
+async def test_a_page_says_when_its_self_score_leaves_out_the_claimed_bonus(tmp_path):
+    item = {"code": "sk", "name_vi": "Sáng kiến", "kind": "bonus", "maximum": "2"}
+    table = scoring_table(("1", 60), ("2", 40), bonus_cap="5", adjustment_items=[item])
+    office = new_cluster(tmp_path)
+    claims = scores("tu-cham", DD=(58, 38), CC=(50, 30)) | {"tu-cham/DD/sk": "2"}
+    await office.sign(SET_UP | {"quy-che/bang-diem": table})
+    for unit in ("CC", "DD"):
+        await office.unit(unit).sign({k: v for k, v in claims.items() if f"/{unit}/" in k})
+    agreed = scores(AA=(50, 31), BB=(55, 35), CC=(50, 30), DD=(58, 38)) | {"cum-cham/DD/sk": "1,5"}
+    await office.sign(agreed | {"diem/ngay-chot": day("20/11")})
+
+    said = {
+        page: "chưa gồm điểm thưởng" in (await office.client.get(f"/nam/{CYCLE}/{page}")).text
+        for page in ("xep-hang", "don-vi/DD", "don-vi/CC")
+    }
+
+    assert said == {"xep-hang": True, "don-vi/DD": True, "don-vi/CC": False}
 
 
 async def test_a_protest_against_a_lowered_bonus_claims_what_the_unit_asked_for(tmp_path):
