@@ -88,9 +88,7 @@ class DisplayNames:
             case "unit":
                 return self.units
             case "cluster":
-                return sorted_by_name(
-                    self._ledger.registry(parse_subject(self._subject).authority).clusters
-                )
+                return self._ledger.clusters(parse_subject(self._subject).authority)
             case "authority":
                 others = set(self._ledger.authorities()) - {parse_subject(self._subject).authority}
                 return self._unit_names(others)

@@ -19,6 +19,7 @@ from services.pledges import queries as pledges
 from services.portal.core.ledger.earlier_years import LazyCycleStateLoader
 from services.portal.core.rendering.errors import LogLoadingError
 from services.portal.core.sealed_entries import read_archived_entry_bytes
+from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.log.subject_index import subject_index
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.withholding import TextMask, load_mask
@@ -175,6 +176,10 @@ class Ledger:
     def registry(self, authority: str) -> Registry:
         """Return an authority's registry of units, clusters, keys and yearly rules."""
         return next(iter(self._folds.values())).registry(authority)
+
+    def clusters(self, authority: str) -> dict[str, str]:
+        """Return the names of an authority's clusters by code, in the order in which they are listed."""
+        return sorted_by_name(self.registry(authority).clusters)
 
     def authorities(self) -> tuple[str, ...]:
         """Return all authorities, starting with the one that initialised the log."""

@@ -87,7 +87,7 @@ def find_batch(ledger: Ledger, source: str, at: datetime, name: str) -> Batch | 
         return None
     tasks = (
         task
-        for cluster in ledger.registry(authority).clusters
+        for cluster in ledger.clusters(authority)
         if not scope or cluster in scope
         for task in available_tasks(ledger, source, at, f"{authority}/{cluster}/{year}", event)
         if task.event_name == event

@@ -31,7 +31,7 @@ def _kept_extensions(
 ) -> Iterator[Question]:
     """Name each cluster that keeps a later day than the regulation gives in the state *after*."""
     words, registry = request.formatter, after.registry(authority)
-    for cluster, cluster_name in registry.clusters.items():
+    for cluster, cluster_name in after.clusters(authority).items():
         subject = f"{authority}/{cluster}/{year}"
         old = regulation_in_force(request.ledger.registry(authority), Frame(subject))
         new = regulation_in_force(registry, Frame(subject))

@@ -54,7 +54,7 @@ def _first_rules(
             yield subject, classes, units.adopted_classes(after.units, subject)
     if word == u.RegulationIssuedV4.word():
         registry = before.registry(subject)
-        for cluster in registry.clusters:
+        for cluster in before.clusters(subject):
             frame = before.frame(f"{subject}/{cluster}/{envelope['data']['year']}")
             old = regulation_in_force(registry, before.frame(frame.before))
             new = regulation_in_force(after.registry(subject), frame)

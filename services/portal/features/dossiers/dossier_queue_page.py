@@ -29,6 +29,7 @@ from services.portal.features.dossiers.dossier_queue import (
     preselect_verdict_for_complete_dossiers,
     waiting_dossiers,
 )
+from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from thidua.clock import format_instant
 from thidua.contracts.ballots import DossierAppraised
 
@@ -151,6 +152,7 @@ class _QueuePages(DeskPages):
                 request, shown[0].cycle, DossierAppraised(unit=shown[0].unit, result="qualified")
             ),
             waiting=shown,
+            cycles=sort_by_cluster(request.read, sorted({dossier.cycle for dossier in shown})),
             total=len(waiting),
             form_field=build_field,
             qualify_all=_QUALIFY_ALL[0],

@@ -12,6 +12,7 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.home.home_page import CLUSTERS_PER_PAGE, YearFilter
 from services.reporting.projections.awards.award_queries import cycles_with_awards, read_awards
+from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.scoring.ranking import (
     cycles_with_approved_ranking,
     find_ranking,
@@ -64,7 +65,9 @@ def decided_results_page(site: Site, language: str) -> APIRouter:
 
 
 def _cycles_with_decisions(read: ReadSnapshot) -> list[str]:
-    return sorted(cycles_with_approved_ranking(read) | cycles_with_awards(read))
+    return sort_by_cluster(
+        read, sorted(cycles_with_approved_ranking(read) | cycles_with_awards(read))
+    )
 
 
 def _build_public_year_results(read: ReadSnapshot, cycle: str) -> PublicYearResults:

@@ -10,11 +10,11 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.rendering.page_route import TABLE_PARAMETER, PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
-from services.reporting.name_order import name_key
 from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
@@ -78,10 +78,8 @@ def home_page(site: Site, language: str) -> APIRouter:
 
 def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int) -> dict[str, Any]:
     """Select one page of a year's cycles, newest results first. The default is the latest year that has results."""
-    named = sorted(
-        read.values(clusters, "name_vi", "authority", "cluster"), key=lambda row: name_key(row[0])
-    )
-    places = {f"{authority}/{code}": place for place, (_, authority, code) in enumerate(named)}
+    paths = map("/".join, read.values(clusters, "authority", "cluster"))
+    places = {path: place for place, path in enumerate(sort_by_cluster(read, paths))}
     years = {cycle: int(number) for cycle, number in read.values(cycles, "cycle", "year")}
     results = read.values(milestones, "last_at", "cycle", milestone={"ranking", "award"})
     latest_result = {cycle: position for position, cycle in sorted(results)}

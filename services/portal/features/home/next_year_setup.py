@@ -58,7 +58,7 @@ def next_year_checklist(
     due = None if this_year is None else this_year.deadlines.yearly_report
     if this_year is None or (due is not None and today < due.date):
         return None
-    cycles = [f"{authority}/{cluster}/{year}" for cluster in registry.clusters]
+    cycles = [f"{authority}/{cluster}/{year}" for cluster in ledger.clusters(authority)]
     unopened = [cycle for cycle in cycles if not ledger.frame(cycle).opened]
     done = (
         year in registry.calendars,

@@ -19,7 +19,6 @@ from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.features.officers.hand_over import latest_hand_over
 from services.portal.features.officers.secretaries import has_secretary
 from services.portal.features.registry.registry_tables import matching_units
-from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.keys.invitations import find_invitations, invitations
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
@@ -158,7 +157,7 @@ class _InvitationPages(DeskPages):
             ledger = request.ledger
             is_authority = request.source.startswith("/authorities/")
             authority = code if is_authority else _home_authority(ledger, code)
-            clusters = ledger.registry(authority).clusters if is_authority else {}
+            clusters = ledger.clusters(authority) if is_authority else {}
             sources = _invitable_sources(request, cluster if cluster in clusters else "")
             chosen = [source for source in sources if source == f"/units/{unit}"]
             shown = paginate(chosen or sources, page, _INVITEES_PER_PAGE)
@@ -175,7 +174,7 @@ class _InvitationPages(DeskPages):
                 code=code,
                 inviter=request.source,
                 authority=authority,
-                clusters=sorted_by_name(clusters),
+                clusters=clusters,
                 key_offices=ledger.registry(authority).key_offices,
                 chosen_cluster=cluster,
                 invitees=[invitees[source] for source in listed],

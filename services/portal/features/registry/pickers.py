@@ -16,7 +16,6 @@ from services.portal.features.registry.registry_tables import (
     matches_search,
     matching_units,
 )
-from services.reporting.name_order import sorted_by_name
 from thidua.clock import local_day
 from thidua.deciding.registry import name_on
 
@@ -66,7 +65,7 @@ class _AutocompleteRoutes(DeskPages):
         require_found(code in ledger.authorities() or None, code)
         registry = ledger.registry(code)
         if kind == "cluster":
-            clusters = sorted_by_name(registry.clusters).items()
+            clusters = ledger.clusters(code).items()
             return _respond([Match(*pair) for pair in clusters if matches_search(search, *pair)])
         day = local_day(ledger.now(self.clock.now()))
         units = matching_units(registry.units.values(), search, day)

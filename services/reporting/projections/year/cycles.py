@@ -20,6 +20,7 @@ from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.pledge.pledges import is_continued, pledges
+from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.reports.sent_reports import current_report
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -452,9 +453,10 @@ class Cycle:
 
 
 def all_cycles(read: ReadSnapshot, **equals: str) -> list[Cycle]:
-    """Return all cycles, or those with the given column values, newest first."""
-    results = [_build_cycle(row) for row in read.rows(cycles, **equals)]
-    return sorted(results, key=lambda cycle: (-cycle.year, cycle.cycle))
+    """Return all cycles, or those with the given column values, newest first and then by the cluster's name."""
+    found = {row["cycle"]: _build_cycle(row) for row in read.rows(cycles, **equals)}
+    results = (found[cycle] for cycle in sort_by_cluster(read, found))
+    return sorted(results, key=lambda cycle: -cycle.year)
 
 
 def find_cycle(read: ReadSnapshot, cycle: str) -> Cycle | None:
