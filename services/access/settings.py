@@ -29,7 +29,7 @@ def configured_mode(environment: Mapping[str, str]) -> Mode | None:
 class AccessSettings(Settings):
     """The settings that control read access. The portal, the door and the ballots service must share the same values."""
 
-    access: Mode = "public"
+    access: Mode = "members"
     """With ``members``, anonymous visitors see only decided results and checkpoints."""
     publisher_tokens: SecretStr | None = None
     """Bearer tokens, one publisher code and token per line; use ``THIDUA_PUBLISHER_TOKENS_FILE``."""

@@ -3,10 +3,13 @@
 import pytest
 from typer.testing import CliRunner
 
+from services.access.guard import AccessConfiguration
 from services.access.mode import read_mode, store_mode
+from services.access.settings import AccessSettings
 from services.tools.backup.commands import BackupSettings
 from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
 from services.tools.backup.restored_access import restored_mode
+from services.tools.operations.provisioning.secrets_folder import SecretsFolder
 from services.tools.serve.access import choose_mode, settle_mode
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import read_settings
@@ -108,3 +111,15 @@ def test_the_command_opens_a_log_unless_a_setting_would_close_it_again(tmp_path)
     assert run("public", THIDUA_ACCESS="members") == (False, "members")
     assert run("public") == (True, "public")
     assert run("members", folder=tmp_path) == (False, None)
+
+
+def test_a_process_without_the_setting_serves_only_members():
+    assert AccessConfiguration.from_settings(AccessSettings(origin="thidua.test/p0")).members_only
+
+
+@pytest.mark.parametrize(("stated", "mode"), [(None, "members"), ("public", "public")])
+def test_a_new_compose_installation_is_public_only_if_its_setting_says_so(tmp_path, stated, mode):
+    secrets = SecretsFolder(tmp_path, owned=False)
+
+    assert secrets.settle_access_mode(stated).mode == mode
+    assert secrets.settle_access_mode(None).mode == mode

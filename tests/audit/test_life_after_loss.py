@@ -132,6 +132,7 @@ def test_services_come_up_on_a_restored_log_with_equal_figures_and_record_what_c
     root.rename(tmp_path / "root.pem")
     with own_redis() as valkey:
         environment = {
+            "THIDUA_ACCESS": "public",
             "THIDUA_ORIGIN": seed_year.founding.origin,
             "THIDUA_REDIS_URL": valkey.url,
             "THIDUA_DATABASE_URL": f"sqlite:///{tmp_path / 'reporting.sqlite3'}",

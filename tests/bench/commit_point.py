@@ -136,6 +136,7 @@ def _system_on_copy(log: PreparedLog, folder: Path) -> Iterator[System]:
     shutil.copytree(log.folder, folder)
     valkey = RedisServer(folder / "valkey")
     environment = {
+        "THIDUA_ACCESS": "public",
         "THIDUA_ORIGIN": ORIGIN,
         "THIDUA_REDIS_URL": valkey.url,
         "THIDUA_DATABASE_URL": f"sqlite:///{folder / 'reporting.sqlite3'}",

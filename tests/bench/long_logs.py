@@ -49,6 +49,7 @@ class LongLog:
         """Provide the installation with nothing running, and stop everything on exit."""
         valkey = RedisServer(self.folder / "valkey")
         environment = {
+            "THIDUA_ACCESS": "public",
             "THIDUA_ORIGIN": ORIGIN,
             "THIDUA_REDIS_URL": valkey.url,
             "THIDUA_DATABASE_URL": f"sqlite:///{self.folder / 'reporting.sqlite3'}",

@@ -73,6 +73,7 @@ def bench(folder: Path, events: int, scenario: Scenario | None = None) -> Iterat
         of = cluster(folder, valkey.url, scenario)
         asyncio.run(of.prepare(years_for(events)))
         environment = {
+            "THIDUA_ACCESS": "public",
             "THIDUA_ORIGIN": ORIGIN,
             "THIDUA_REDIS_URL": valkey.url,
             "THIDUA_DATABASE_URL": f"sqlite:///{folder / 'reporting.sqlite3'}",

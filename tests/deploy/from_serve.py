@@ -19,7 +19,7 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
     """Restore a single-machine backup into *stack*, which has no containers yet."""
     folder = stack.folder
     with steps.step("thidua serve: an event, then a backup"), Served(folder) as served:
-        served.start(*IDENTITY)
+        served.start(*IDENTITY, "--access", "public")
         last = served.register_unit("LCA")
         before = [entry(served.url, position) for position in range(1, last + 1)]
         succeeded(served.admin("backup", folder / "backups" / "one", "--keys", folder / "keys"))

@@ -77,7 +77,7 @@ class Stack:
     project: str = f"thidua-test-{os.getpid()}"
     ports: dict[str, int] = field(default_factory=lambda: {name: free_port() for name in PORTS})
     tls: bool = True
-    access: str = ""
+    access: str = "public"
     overrides: dict[str, str] = field(default_factory=dict)
 
     @property

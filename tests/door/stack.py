@@ -202,6 +202,7 @@ async def running_stack(
         async with AsyncExitStack() as stack:
             redis = new_client(server.url)
             stack.push_async_callback(redis.aclose)
+            settings.setdefault("access", "public")
             settings.setdefault("signing_key", founding.services["door"].to_pem().decode())
             app = door_app(DoorSettings(origin=origin, redis_url=SecretStr(server.url), **settings))
             transport = httpx.ASGITransport(app=app)
@@ -222,6 +223,7 @@ async def running_stack(
 async def running_service(house: DoorStack, service: str) -> AsyncIterator[None]:
     """Run a deciding service for the duration of the block."""
     settings = BallotsSettings(
+        access="public",
         origin=house.founding.origin,
         redis_url=SecretStr(house.server.url),
         signing_key=SecretStr(house.founding.services[service].to_pem().decode()),

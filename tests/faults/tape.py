@@ -119,6 +119,7 @@ def system(
     valkey = RedisServer(folder / "valkey")
     founding = plan_sandbox_log(scenario, folder)
     environment = {
+        "THIDUA_ACCESS": "public",
         "THIDUA_ORIGIN": founding.origin,
         "THIDUA_REDIS_URL": valkey.url,
         "THIDUA_DATABASE_URL": f"sqlite:///{folder / 'reporting.sqlite3'}",

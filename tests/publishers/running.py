@@ -37,6 +37,7 @@ def running_log(folder: Path, *, origin: str, authority: str) -> Iterator[tuple[
     )
     valkey = RedisServer(folder / "valkey")
     environment = {
+        "THIDUA_ACCESS": "public",
         "THIDUA_ORIGIN": origin,
         "THIDUA_REDIS_URL": valkey.url,
         "THIDUA_DATABASE_URL": f"sqlite:///{folder / 'reporting.sqlite3'}",

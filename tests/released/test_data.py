@@ -58,6 +58,7 @@ def system(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[S
     valkey = RedisServer(folder / "valkey", redis_binary("valkey-9"))
     valkey.start()
     environment = {
+        "THIDUA_ACCESS": "public",
         "THIDUA_ORIGIN": policy.log.name,
         "THIDUA_REDIS_URL": valkey.url,
         "THIDUA_ROOT_SPKI": str(policy.root_spki),

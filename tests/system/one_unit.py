@@ -68,7 +68,12 @@ def one_unit(folder: Path, kind: type[T], **settings: str) -> Iterator[T]:
     )
     valkey = RedisServer(folder / "redis")
     valkey.start()
-    environment = {"THIDUA_ORIGIN": ORIGIN, "THIDUA_REDIS_URL": valkey.url, **settings}
+    environment = {
+        "THIDUA_ACCESS": "public",
+        "THIDUA_ORIGIN": ORIGIN,
+        "THIDUA_REDIS_URL": valkey.url,
+        **settings,
+    }
     with System(folder, environment, valkey) as system:
         asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start("door", "units")

@@ -15,6 +15,7 @@ def services_on(redis_url, database_url, scenario, folder):
     founding = plan_sandbox_log(scenario, folder)
     asyncio.run(write_genesis_entries(founding, redis_url))
     environment = {
+        "THIDUA_ACCESS": "public",
         "THIDUA_ORIGIN": founding.origin,
         "THIDUA_REDIS_URL": redis_url,
         "THIDUA_ROOT_SPKI": founding.root.verifying_key.spki,

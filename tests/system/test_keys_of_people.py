@@ -44,7 +44,13 @@ class People:
         """What a command prints as JSON; *settings* are whose key it uses."""
         told = {f"THIDUA_{name.upper()}": value for name, value in settings.items()}
         places = {"XDG_STATE_HOME": str(self.folder / "state"), "HOME": str(self.folder)}
-        environment = {**os.environ, **places, "THIDUA_ORIGIN": ORIGIN, "THIDUA_URL": self.url}
+        environment = {
+            "THIDUA_ACCESS": "public",
+            **os.environ,
+            **places,
+            "THIDUA_ORIGIN": ORIGIN,
+            "THIDUA_URL": self.url,
+        }
         done = subprocess.run(
             [THIDUA, *words], cwd=self.folder, env={**environment, **told},
             capture_output=True, text=True, check=False,

@@ -76,6 +76,7 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     valkey = RedisServer(folder / "valkey")
     valkey.start()
     environment = {
+        "THIDUA_ACCESS": "public",
         "THIDUA_ORIGIN": ORIGIN,
         "THIDUA_REDIS_URL": valkey.url,
         "THIDUA_DATABASE_URL": f"sqlite:///{folder / 'reporting.sqlite3'}",

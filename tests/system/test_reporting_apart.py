@@ -33,6 +33,7 @@ def apart(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
     valkey = RedisServer(folder / "valkey")
     valkey.start()
     environment = {
+        "THIDUA_ACCESS": "public",
         "THIDUA_ORIGIN": founding.origin,
         "THIDUA_REDIS_URL": valkey.url,
         "THIDUA_ROOT_SPKI": founding.root.verifying_key.spki,

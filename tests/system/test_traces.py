@@ -104,6 +104,7 @@ def traced(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Traced]:
         valkey = RedisServer(folder / "valkey")
         valkey.start()
         environment = {
+            "THIDUA_ACCESS": "public",
             "THIDUA_ORIGIN": founding.origin,
             "THIDUA_REDIS_URL": valkey.url,
             "THIDUA_ROOT_SPKI": founding.root.verifying_key.spki,

@@ -81,6 +81,8 @@ class System:
     # Looked up for each system, so that the benchmarks can replace the default.
     spawn: Callable[..., Child] = field(default_factory=lambda: spawn_service)
     """The function that starts a process, with the arguments of ``ForkServer.fork``."""
+    fallbacks: dict[str, str] = field(default_factory=dict, kw_only=True)
+    """Variables that apply only where this process's own environment lacks them."""
 
     def url(self, name: str) -> str:
         """Return the base URL of a process."""
@@ -121,7 +123,7 @@ class System:
             "THIDUA_NOTIFICATIONS_DIR": str(self.folder / NOTIFICATIONS),
             "THIDUA_VOTING_PAGE": "/",
         }
-        environment = {**os.environ, **defaults, **self.environment}
+        environment = {**self.fallbacks, **os.environ, **defaults, **self.environment}
         role, port = name.partition("@")[0], self.ports.setdefault(name, free_port())
         key = (self.keys or self.folder / "keys") / f"{_KEYS.get(role, role)}.pem"
         if key.exists():

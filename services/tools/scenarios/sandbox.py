@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
+from services.access.mode import ACCESS
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.reporting.database import sqlite_url
@@ -188,7 +189,8 @@ def sandbox(
         "THIDUA_EVIDENCE_FOLDER": str(folder / "evidence"),
         **(settings or {}),
     }
-    system = System(folder, environment, valkey, say=say)
+    # Its data is invented, and is there to be looked at.
+    system = System(folder, environment, valkey, say=say, fallbacks={ACCESS: "public"})
     with (
         system,
         nullcontext("")

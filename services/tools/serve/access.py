@@ -38,7 +38,7 @@ def settle_mode(
     settings = read_settings(folder)
     saved, given = configured_mode(settings), configured_mode(environment)
     stated = "members" if "members" in (saved, given) else saved or given
-    # The first start writes the log's name into the settings, so these are its own, and never closed it.
+    # Only a release that knew no modes, and so was public, wrote the log's name without one.
     default: Mode | None = "public" if ORIGIN in settings else None
     stored = read_mode(folder.keys_dir)
     decision = decide_mode(stored, stated, default)

@@ -17,6 +17,7 @@ import httpx
 import typer
 
 from services.access.mode import ACCESS, LABELS, Mode
+from services.access.settings import configured_mode
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.policy_file import prepare_paper_record
 from services.tools.operations.health.assessment import HealthSnapshot, setting_problems
@@ -234,7 +235,12 @@ def serve(
             return ask_in_browser(pages, link, given, lambda: echo(message))
 
         link = ensure_log(
-            folder, system.redis_url, identity, ask_for_identity, os.environ.get(FOUNDED_AT, "")
+            folder,
+            system.redis_url,
+            identity,
+            ask_for_identity,
+            os.environ.get(FOUNDED_AT, ""),
+            configured_mode(os.environ),
         )
         mode = access or settle_mode(folder, os.environ, _print_status)
         system.environment = service_environment(folder) | {PUBLIC_URL: site}

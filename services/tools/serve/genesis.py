@@ -8,7 +8,7 @@ from unicodedata import normalize
 
 from dotenv import set_key
 
-from services.access.mode import ACCESS
+from services.access.mode import ACCESS, Mode
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import (
     LogLostError,
@@ -63,6 +63,7 @@ def ensure_log(
     options: Mapping[str, str],
     ask: Callable[[InvitationLink, Mapping[str, str]], Mapping[str, str]],
     founded_at: str = "",
+    access: Mode | None = None,
 ) -> InvitationLink | None:
     """
     Initialise a log unless the data folder already has one. For a new log, return the first user's invitation link.
@@ -70,7 +71,8 @@ def ensure_log(
     The log's name and its authority come from the command-line *options* or from ``settings.env``. If the
     authority's name is not given there, the callback ``ask(link, given)`` is called to obtain them. If the
     folder's log has been lost, no new log is created in its place. *founded_at* is the time of a new
-    sandbox's first entries, unless ``settings.env`` gives one.
+    sandbox's first entries, unless ``settings.env`` gives one. A new log is members-only unless the answers, that
+    file or *access* say otherwise.
     """
     saved = read_settings(folder)
     if not folder.genesis_record_file.exists() and asyncio.run(existing_log_name(redis_url)):
@@ -97,8 +99,8 @@ def ensure_log(
     founded_at = saved.get(FOUNDED_AT) or founded_at
     # Reject an unusable time before the log's name is saved.
     genesis_time_ms(founded_at, Settings(origin=identity[ORIGIN]))
-    if ACCESS in answers:
-        set_key(folder.settings_file, ACCESS, answers[ACCESS])
+    # The mode comes first, because a folder with a log's name and no mode is that of an old, public log.
+    set_key(folder.settings_file, ACCESS, answers.get(ACCESS) or access or "members")
     for setting, value in identity.items():
         set_key(folder.settings_file, setting, value)
     initialise_log(

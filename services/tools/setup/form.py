@@ -59,7 +59,7 @@ class _SetupAnswers(BaseModel):
 
     name: Annotated[str, Field(alias=NAME)]
     authority: Annotated[str, Field(alias=AUTHORITY)] = ""
-    access: Annotated[Mode, Field(alias=ACCESS)] = "public"
+    access: Annotated[Mode, Field(alias=ACCESS)] = "members"
     office: str = ""
     parent: str = ""
     place: str = ""

@@ -62,7 +62,7 @@ class Site:
 
 def test_64_units_and_100_criteria_are_pasted_handed_over_and_signed(new_page, tmp_path):
     with Served(tmp_path) as served:
-        served.start(*IDENTITY)
+        served.start(*IDENTITY, "--access", "public")
         site, clerk, head = Site(served), new_page(), new_page()
         site.publish(year.cluster_events(UNITS))
         wait_until(

@@ -118,6 +118,7 @@ def another(house: Installation, place: Path) -> Iterator[Sandbox]:
     """Provide a second system for the same log, with an empty store and no processes started."""
     with own_redis() as valkey:
         environment = {
+            "THIDUA_ACCESS": "public",
             "THIDUA_ORIGIN": house.box.founding.origin,
             "THIDUA_REDIS_URL": valkey.url,
             "THIDUA_ROOT_SPKI": house.box.founding.root.verifying_key.spki,

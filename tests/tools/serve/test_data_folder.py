@@ -39,7 +39,7 @@ def never_ask(_link, _given):
 
 def test_the_identity_is_kept_and_a_second_start_needs_no_options(folder, redis_url):
     assert ensure_log(folder, redis_url, IDENTITY, never_ask)
-    assert read_settings(folder) == IDENTITY
+    assert read_settings(folder) == IDENTITY | {"THIDUA_ACCESS": "members"}
     assert not ensure_log(folder, redis_url, {}, never_ask)
     assert not ensure_log(folder, redis_url, IDENTITY, never_ask)
 

@@ -90,7 +90,7 @@ def fill_and_free(folder):
     disk.mkdir()
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk], check=True)
     with Served(folder, "disk/data") as served:
-        served.start(*IDENTITY)
+        served.start(*IDENTITY, "--access", "public")
         office = Office(served)
         with office.publishing():
             wait_until(lambda: office.recorded >= 5, "events before the disk is full")

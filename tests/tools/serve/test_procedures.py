@@ -84,7 +84,7 @@ def store_a_name(served, unit, name):
 
 def test_a_system_is_recoverable_after_changes_of_keys_tokens_names_and_read_models(tmp_path):
     with Served(tmp_path) as served:
-        served.start(*IDENTITY)
+        served.start(*IDENTITY, "--access", "public")
         first = entry(served.url, 1)
         served.kill_all()
         files = list(served.data.glob("reporting.sqlite3*"))
@@ -141,7 +141,7 @@ def test_a_system_is_recoverable_after_changes_of_keys_tokens_names_and_read_mod
 @pytest.mark.long
 def test_a_system_is_recoverable_after_replaced_archive_files_and_an_acknowledged_v11(tmp_path):
     with Served(tmp_path) as served:
-        served.start(*IDENTITY)
+        served.start(*IDENTITY, "--access", "public")
         root, folder = root_publisher(served), served.data / "archive"
         policy = served.data / "secrets" / "founding" / "policy.txt"
         verify = ("verify", folder / "archive", "--policy", policy, "--jobs", "1")
@@ -214,7 +214,7 @@ def test_a_system_is_recoverable_after_a_move_to_a_bucket_and_new_signature_root
     digest, cycle = hashlib.sha256(content).hexdigest(), f"{AUTHORITY}/KHOI/{LAST_YEAR}"
     (tmp_path / "bao-cao.pdf").write_bytes(content)
     with Served(tmp_path) as served:
-        served.start(*IDENTITY)
+        served.start(*IDENTITY, "--access", "public")
         root = root_publisher(served)
         record_new_unit(served.url, root, "LCA")
         unit = register_key(served, root, "/units/LCA", "LCA/1")

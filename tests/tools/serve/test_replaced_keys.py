@@ -80,7 +80,7 @@ def kill_midway(served):
 
 def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(tmp_path):
     with Served(tmp_path) as served:
-        served.start(*IDENTITY)
+        served.start(*IDENTITY, "--access", "public")
         root = root_publisher(served)
         papers = [json.loads((home(served) / "founded.json").read_bytes())["key_fingerprint"]]
         for number in (1, 2):

@@ -47,7 +47,7 @@ def served(tmp_path):
 @pytest.fixture(scope="module")
 def running(tmp_path_factory):
     with Served(tmp_path_factory.mktemp("serve"), "sổ 100% ?") as system:
-        system.first_output = system.start(*IDENTITY)
+        system.first_output = system.start(*IDENTITY, "--access", "public")
         yield system
 
 
@@ -228,7 +228,7 @@ def test_a_new_start_replaces_the_orphans_of_a_killed_supervisor(running):
 
 
 def test_a_lost_log_is_not_initialised_again_and_comes_back_from_the_archive(served):
-    served.start(*IDENTITY)
+    served.start(*IDENTITY, "--access", "public")
     position = served.register_unit("LCA")
     recorded = entry(served.url, position)
     wait_until(
@@ -248,7 +248,7 @@ def test_a_log_initialised_by_mistake_is_discarded_and_initialised_again(served)
     assert "SNV" in served.start("--name", "Sở Nội vụ")
     served.kill_all()
     succeeded(served.admin("discard", "--yes"))
-    assert ORIGIN in served.start(*IDENTITY)
+    assert ORIGIN in served.start(*IDENTITY, "--access", "public")
 
     slips = []
     for person in ("a", "b"):

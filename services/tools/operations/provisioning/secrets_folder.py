@@ -248,7 +248,7 @@ class SecretsFolder:
             ).exists()
             decision = decide_mode(read_mode(home), stated, "public" if predates_modes else None)
         else:
-            decision = ModeDecision(stated or read_mode(home) or "public")
+            decision = ModeDecision(stated or read_mode(home) or "members")
         if read_mode(home) != decision.mode:
             store_mode(home, decision.mode)
         self._chown(home / ACCESS_FILE, APPLICATION_UID)

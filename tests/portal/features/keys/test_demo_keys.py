@@ -55,7 +55,16 @@ def test_signing_in_waits_until_the_year_is_played(tmp_path, page, allow_errors)
 @pytest.mark.system
 def test_a_served_sandbox_offers_no_key(tmp_path):
     with Served(tmp_path) as served:
-        served.start("--origin", "sandbox/thu", "--authority", AUTHORITY, "--name", NAME)
+        served.start(
+            "--origin",
+            "sandbox/thu",
+            "--authority",
+            AUTHORITY,
+            "--name",
+            NAME,
+            "--access",
+            "public",
+        )
         with httpx.Client(base_url=served.url, timeout=PATIENCE) as client:
             assert client.get("/v1/status").json()["sandbox"]
             assert client.get("/ban-lam-viec/tep/demo_control.js").text.endswith("export {};\n")
