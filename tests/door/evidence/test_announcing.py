@@ -176,6 +176,7 @@ async def door_on_host(house, host, commit_point_url):
         redis_url=house.server.url,
         signing_key=house.founding.services["door"].to_pem().decode(),
         evidence_folder=host / "evidence",
+        access="public",
         commit_point_url=commit_point_url,
     )
     app = create_app(settings)

@@ -79,7 +79,7 @@ async def test_a_consolidated_sheet_gives_a_new_year_its_table_and_its_own_ranki
     _, changes = await import_into(office, "diem", xlsx(rows_of(CONSOLIDATED)))
     assert len(office.desk.door.raw) == recorded
     assert changes["tu-cham/AA/muc-thuong-1"] == "7"
-    await office.sign(WITHOUT_TABLE | changes | {"diem/ngay-chot": day("20/11")})
+    await office.sign(WITHOUT_TABLE | changes | {"diem/ngay-chot": day("14/11")})
     assert await office.ranking() == ["AA 90.5", "BB 90"]
     payloads = (json.loads(raw)["jws"].split(".")[1] for raw in office.desk.door.raw)
     events = (json.loads(urlsafe_b64decode(f"{payload}==")) for payload in payloads)
@@ -205,7 +205,7 @@ async def test_the_totals_after_an_import_are_the_previews(office):
     text, changes = await import_into(office, "diem", plain, WITHOUT_TABLE | first)
     assert [key for key in changes if changes[key] is None] == ["cum-cham/AA/muc-thuong-1"]
     assert "không ghi rõ ai chấm" in text
-    await office.sign(WITHOUT_TABLE | first | {"diem/ngay-chot": day("20/11")})
+    await office.sign(WITHOUT_TABLE | first | {"diem/ngay-chot": day("14/11")})
     text, changes = await import_into(office, "diem", plain)
     assert "tổng sẽ là 85, còn theo tệp là 80" in text
     await office.sign(changes)
