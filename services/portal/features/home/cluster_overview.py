@@ -14,7 +14,9 @@ from services.portal.features.home.cycle_cache import CycleCache
 from services.portal.features.home.idle_chores import idle_chores
 from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.name_order import name_key
-from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.officers.leadership import acting_officers, preload_officers
+from services.reporting.projections.officers.seat_sentences import Vacancy, vacancies
+from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.year.board import read_progress_boards
 from services.reporting.projections.year.cycles import Cycle, cycles
@@ -75,6 +77,8 @@ class ClusterProgress:
     stage: str | None
     extensions: Sequence[Task]
     """The extensions without which an overdue step is refused."""
+    vacancies: Sequence[Vacancy]
+    """The vacated seats that somebody has to fill."""
 
     @property
     def overdue_unit_count(self) -> int:
@@ -252,12 +256,20 @@ def _add_progress_to_rows(
     request: DeskRequest, rows: Sequence[ClusterRow]
 ) -> list[ClusterProgress]:
     found = read_progress_boards(request.read, [row.cycle for row in rows], request.now)
+    preload_officers(request.read, [row.cycle for row in rows])
     results = []
     for row, board in zip(rows, found, strict=True):
         stages = read_stages(request.read, board, unused_steps(request.read, board))
         current = next((stage.code for stage in stages if stage.state in {"now", "ahead"}), None)
-        results.append(ClusterProgress(row, board, current, _awaited_extensions(request, board)))
+        extensions = _awaited_extensions(request, board)
+        vacant = _awaited_vacancies(request, row.cycle) if row.is_open else []
+        results.append(ClusterProgress(row, board, current, extensions, vacant))
     return results
+
+
+def _awaited_vacancies(request: DeskRequest, cycle: str) -> list[Vacancy]:
+    seats = read_seats(request.read, cycle, local_day(request.now))
+    return [one for one in vacancies(request.read, cycle, seats) if one.is_awaited]
 
 
 def _awaited_extensions(request: DeskRequest, board: Board) -> list[Task]:

@@ -249,6 +249,17 @@ class CycleView:
         return None
 
     @property
+    def term_endings(self) -> list[Task]:
+        """The authority's task that ends the term of each seat's holder, in the order of the seats."""
+        return [
+            task
+            for seat in (self.seats if self.is_authority and self.is_running else ())
+            for task in self.tasks
+            if isinstance(data := task.offer.data, b.OfficerTermEnded)
+            and (data.office, data.unit) == (seat.office, seat.holder)
+        ]
+
+    @property
     def former_officers_that_record(self) -> list[tuple[str, Task]]:
         """Each unit whose term was ended and that may still record for others, with the authority's task that ends this."""
         former = {

@@ -224,6 +224,9 @@ class _HomePages(DeskPages):
                 if not parse_subject(authority).is_cycle
                 for former in former_secretaries(request, authority)
             ],
+            unconfirmed_keys=len(
+                find_invitations(request.read, request.now, owner=request.source, status="pending")
+            ),
             to_do=to_do_list(views),
             other_cycles=[
                 cycle for cycle in subjects if parse_subject(cycle).is_cycle and cycle not in shown

@@ -7,11 +7,10 @@ from typing import TYPE_CHECKING
 from services.reporting.authority_work import Chore
 from services.reporting.projections.dossier_queries import count_dossiers, unreceived_dossiers
 from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.officers.officers import (
-    list_elected_units,
-)
+from services.reporting.projections.officers.officers import list_elected_units
 from services.reporting.projections.recording.records import paper_records
 from services.reporting.projections.year.cycles import cycles
+from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.deciding.registry import regulation_in_force
 
@@ -27,7 +26,8 @@ def idle_chores(request: DeskRequest) -> set[Chore]:
     Return the chores that an authority with one cluster is not asked to do. They stay available to it.
 
     It need not receive a dossier that it entered itself, or recognise the officers of such a conference. Each chore
-    depends only on its own record, so whatever another office signed is always a task.
+    depends only on its own record, so whatever another office signed is always a task. So is a recognition that
+    changes who holds a seat or who acts.
     """
     if not _has_one_cluster(request):
         return set()
@@ -84,6 +84,8 @@ def _own_elections(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
         # Under this rule an elected chair cannot act until it is recognised.
         if rules and rules.acting == "outgoing":
             continue
+        if not _is_first_holder(request, cycle, unit):
+            continue
         openings = read.values(
             timeline,
             "position",
@@ -94,6 +96,12 @@ def _own_elections(request: DeskRequest, years: set[str]) -> Iterator[Chore]:
         positions = {position for (position,) in openings}
         if positions and positions == _signed_by_user(request, positions):
             yield Chore(cycle, "recognise", unit)
+
+
+def _is_first_holder(request: DeskRequest, cycle: str, unit: str) -> bool:
+    """Return whether a unit has one seat, which nobody held before it. A deputy that wins the chair has two until it is recognised."""
+    seats = request.ledger.seats(cycle, local_day(request.now))
+    return [len(seat.terms) for seat in seats if seat.holder == unit] == [1]
 
 
 def _signed_by_user(request: DeskRequest, positions: set[int]) -> set[int]:

@@ -104,8 +104,8 @@ class SeatCells:
             return lock
         if self.unit and self._old is None and not self.seat.is_vacated:
             return t(
-                "Đơn vị này do các thành viên bầu. Ghi nhầm thì sửa kết quả bầu; có thay đổi thì cho thôi chức danh ở bàn làm việc.",
-                "The members elected this unit. For a mistake, correct the election; for a change, end its term at the desk.",
+                "Đơn vị này do các thành viên bầu. Ghi nhầm thì sửa kết quả bầu; có thay đổi thì cho thôi chức danh ở thẻ Tiến độ.",
+                "The members elected this unit. For a mistake, correct the election; for a change, end its term on the Progress tab.",
             )
         if is_voted_again(self.seat):
             return t(

@@ -22,6 +22,11 @@ class Vacancy(NamedTuple):
     cause: Bilingual
     duty: Bilingual | None
 
+    @property
+    def is_awaited(self) -> bool:
+        """Whether somebody has to take the seat's next step."""
+        return self.seat.next_step is not None and self.seat.next_step.is_required
+
 
 def vacancies(read: ReadSnapshot, cycle: str, seats: Iterable[Seat]) -> list[Vacancy]:
     return [

@@ -235,6 +235,13 @@ def closing_step(screen: Screen, title: str, unfinished: Sequence[str]) -> Step:
                 "No vote is possible after the closing. This meeting does not replace the year-end conference.",
             )
         ]
+    chair, *deputies = screen.state.seats
+    if chair.holder and any(seat.holder == chair.holder for seat in deputies):
+        promoted = t(
+            "thôi làm Cụm phó khi được công nhận là Cụm trưởng. Sau đó mới bầu được Cụm phó mới.",
+            "leaves the deputy's seat when it is recognised as chair. The new deputy's election follows that.",
+        )
+        notes.insert(0, f"{screen.name(chair.holder)} {promoted}")
     if unfinished:
         notes.insert(0, f"{t('Còn dở', 'Unfinished')}: {'; '.join(unfinished)}.")
     return Step(
