@@ -75,7 +75,7 @@ def test_the_pledge_is_signed_by_keyboard_alone(page: Page, tmp_path: Path) -> N
         leaves_by(page, "Kiểm tra và xem lại")
         goes_to(page, "Đăng nhập bằng tệp đã lưu")
         page.keyboard.press("Enter")
-        goes_to(page, "Tệp ma-dang-nhap.txt")
+        goes_to(page, "Tệp ma-dang-nhap")
         # The dialog that Enter opens here is the browser's own.
         page.locator("#file-key").set_input_files(desk.keys / "LCA.pem")
         opens_key(page)

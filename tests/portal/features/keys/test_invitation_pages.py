@@ -7,7 +7,7 @@ import zxingcpp
 from playwright.sync_api import expect
 
 from services.tools.setup.link import InvitationLink
-from tests.portal.support.joining import issue, join
+from tests.portal.support.joining import issue, join, save_code
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
 from tests.shared.browser.legible import legible
 from thidua.contracts import units as u
@@ -75,6 +75,8 @@ def test_units_join_by_link_and_a_successor_needs_the_inviters_confirmation(
     inviter.get_by_label("Lào Cai").check()
     join(successor, *issue(inviter, 1))
     expect(successor.locator("#waiting")).to_be_visible()
+    clerk.goto(desk.url("/ban-lam-viec/LCA"))
+    expect(clerk.get_by_role("link", name="1 khóa ký mới chờ xác nhận")).to_be_visible()
     inviter.set_viewport_size({"width": 360, "height": 800})
     inviter.goto(invitations)
     expect(inviter.locator("#ready")).to_be_hidden()
@@ -88,6 +90,20 @@ def test_units_join_by_link_and_a_successor_needs_the_inviters_confirmation(
     expect(successor.locator("#joined")).to_be_visible()
     keys = desk.door._deciders["units"].state.fold.registry(AUTHORITY).keys
     assert (keys["LCA/van-thu"].status, keys["LCA/van-thu-2"].status) == ("revoked", "active")
+
+
+def test_a_reload_says_that_the_saved_code_is_void(desk, page):
+    link = InvitationLink()
+    desk.publish_event(link.to_invitation_event(ORIGIN, AUTHORITY))
+    page.goto(link.url(desk.url("")))
+    void = save_code(page)
+    expect(page.locator("#void-code")).to_be_hidden()
+    page.reload()
+    expect(page.locator("#void-code")).to_be_visible()
+    assert save_code(page) != void
+    page.locator("#join [type=submit]").click()
+    expect(page.locator("#joined")).to_be_visible()
+    assert not [name for name in page.evaluate("Object.keys(sessionStorage)") if "unsent" in name]
 
 
 def test_qr_codes_of_every_length_are_read_by_an_independent_decoder(desk, page):

@@ -9,6 +9,8 @@ import { momentOf } from "./problems.js";
 import { newCode } from "./sign_in_code.js";
 
 const POLL_MS = 500;
+/** Marks a code that was saved in this tab and never sent. The code itself is not stored, so a reload loses it. */
+const UNSENT = `thidua/unsent-code${location.pathname}`;
 const words = at("code-form").dataset;
 const code = newCode();
 let isSaved = false;
@@ -23,14 +25,17 @@ export function askOwnCode(isOwn) {
 
 /** Name the code's holder on its sheet, in its file and for a password manager. */
 export function nameCode(holder) {
-  // The time keeps a password manager from overwriting a code that is still needed.
-  at("code-holder").textContent = `${holder}, ${momentOf(Date.now())}`;
+  // The time tells two files apart, and keeps a password manager from overwriting a code that is still needed.
+  const now = new Date();
+  at("code-holder").textContent = `${holder}, ${momentOf(now)}`;
+  at("save-code").download = `ma-dang-nhap-${Math.floor(now / 1000)}.txt`;
   const lines = [...at("code-sheet").children].map((line) => line.textContent.trim());
   at("save-code").href = URL.createObjectURL(new Blob(["\ufeff", lines.join("\r\n\r\n"), "\r\n"], { type: "text/plain;charset=utf-8" }));
 }
 
 function markSaved(message = "") {
   isSaved = true;
+  sessionStorage.setItem(UNSENT, "1");
   Object.assign(at("code-saved"), { textContent: message, className: "" });
 }
 
@@ -46,7 +51,10 @@ export async function chosenCode(count) {
     const error = newCodeError();
     // On a phone, the page's own message is out of sight.
     Object.assign(at("code-saved"), { textContent: error?.[1] ?? "", className: "fault" });
-    return showFieldError(error) ? null : findKeys(code, sayWaiting);
+    if (showFieldError(error)) return null;
+    // From here on the code may get a key, even if the answer is lost.
+    sessionStorage.removeItem(UNSENT);
+    return findKeys(code, sayWaiting);
   }
   const found = await readOwnCode(at("own-code-text"));
   if (found === null || found.free.length >= count) return found;
@@ -74,12 +82,14 @@ export async function finishCode(chosen, spki, isSamePerson) {
   const isNew = chosen.code === code;
   await signInWithCode(found, { passphrase: isNew ? at("device-words").value : "", isSamePerson });
   if (isNew) offerToPasswordManager();
+  sessionStorage.removeItem(UNSENT);
   URL.revokeObjectURL(at("save-code").href);
   at("code-form").closest("form").hidden = true;
   at("code-form").remove();
   return found;
 }
 
+at("void-code").hidden = sessionStorage.getItem(UNSENT) === null;
 at("code-text").textContent = code.replaceAll("-", " ");
 at("code-address").textContent = `${location.origin}/ban-lam-viec/khoa`;
 at("save-code").addEventListener("click", () => markSaved());
