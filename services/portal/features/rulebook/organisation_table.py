@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from thidua.words.terms import Terms
 
 _TEMPLATE: Final = "quy-che/mau"
+_TERMS: Final = frozenset({"kind_vi", "chair_vi", "deputy_vi"})
 _YEAR_SETTINGS: Final[dict[str, dict[str, Any]]] = {
     "calendar": {"first_month": 1, "year_vi": None},
     "school": {"first_month": SCHOOL_FIRST_MONTH, "year_vi": SCHOOL.word},
@@ -53,7 +54,7 @@ class OrganisationCells:
         is_offered &= not is_organised or _TEMPLATE in year.draft
         self.template = _template_cell(year, is_offered=is_offered)
         self._is_new = is_offered and not is_organised and year.require(self.template)
-        start = law.starting_point("organisation", self.template.value) if self._is_new else {}
+        start = _suggested_organisation(year, self.template.value) if self._is_new else {}
         is_earlier = is_organised and year.registry.organised(frame.cluster, frame.year) is UNSAID
         if is_earlier and basis.is_starting and not has_begun:
             # A year that is entered after a later one is of the same kind.
@@ -204,6 +205,16 @@ class OrganisationCells:
         return [fields(year.t("Cách tổ chức", "Organisation"), *cells)._replace(download="to-chuc")]
 
 
+def _suggested_organisation(year: YearEditor, template: str) -> dict[str, Any]:
+    """Return a template's organisation. One that was suggested for its titles does not rename a *cụm* to a *khối*."""
+    suggested = law.starting_point("organisation", template)
+    terms = year.registry.terms(year.frame.cluster, year.frame.year)
+    is_named = year.registry.clusters[year.frame.cluster].startswith(terms.cluster)
+    if not is_named or template != _likely_template(year):
+        return suggested
+    return {name: value for name, value in suggested.items() if name not in _TERMS}
+
+
 def _next_known_year(year: YearEditor) -> int:
     """Return the next opened or organised year, for a year that precedes the cluster's first organisation."""
     frame = year.frame
@@ -232,17 +243,21 @@ def _in_force(year: YearEditor) -> dict[str, Any]:
     return organised.model_dump() | named
 
 
+def _likely_template(year: YearEditor) -> str:
+    return likely_template(
+        year.registry.clusters[year.frame.cluster],
+        year.formatter.full_name(year.frame.authority),
+        [year.formatter.full_name(unit) for unit in year.members],
+    )
+
+
 def _template_cell(year: YearEditor, *, is_offered: bool) -> Cell:
     """Return the choice of a template. Afterwards the log holds only the values that it suggested, so the cell says where those change."""
-    t, frame = year.t, year.frame
+    t = year.t
     names = {code: t(item.name_vi, item.name_en) for code, item in law.templates().items()}
     label = t("Mẫu gợi ý tên gọi, danh hiệu", "Template for terms and titles")
     if is_offered:
-        likely = likely_template(
-            year.registry.clusters[frame.cluster],
-            year.formatter.full_name(frame.authority),
-            [year.formatter.full_name(unit) for unit in year.members],
-        )
+        likely = _likely_template(year)
         return year.cell(
             _TEMPLATE, "choice", label, None, "", options=names, suggested=likely, needs_event=False
         )

@@ -1,6 +1,7 @@
 """What the Rules tab suggests for a year that is being set up."""
 
 import pytest
+from lxml import html
 
 from services.portal.features.rulebook.default_rules import likely_template
 from tests.portal.features.hand_over.elected import MEETING, NEXT, after_conference
@@ -59,3 +60,9 @@ async def test_the_basis_with_which_a_year_was_opened_is_not_asked_again(tmp_pat
 
     assert f'value="{basis}"' in hand_over.text
     assert (await authority.values("quy-che", cycle=NEXT))["quy-che/can-cu"] == basis
+
+
+@pytest.mark.parametrize(("name", "word"), [("Cụm các xã", "Cụm"), ("Các xã vùng cao", "Khối")])
+async def test_the_suggested_template_keeps_the_word_in_the_clusters_name(tmp_path, name, word):
+    page = html.fromstring(await new_cluster(tmp_path, name=name).tab("quy-che", {}))
+    assert page.xpath("//*[@name='to-chuc/kind_vi']/@value") == [word]
