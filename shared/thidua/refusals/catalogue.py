@@ -1603,12 +1603,12 @@ _ROWS: Final = (
         422,
         vi=(
             "Cần nêu lý do",
-            "Chưa ghi lý do thay đổi, trả lại, hoặc lý do Cụm trưởng vắng mặt.",
+            "Việc này phải có lý do, nhưng lý do còn để trống.",
             "Ghi lý do và gửi thành sự kiện mới.",
         ),
         en=(
             "A reason is needed",
-            "A change, a return, or acting for an absent chair needs a reason.",
+            "This step needs a reason, and none was given.",
             "Write the reason and send a new event.",
         ),
     ),

@@ -137,7 +137,10 @@ class Elements:
         return tag(self._s.label("award state", state), _AWARD_STATUSES.get(state, "error"))
 
     def award_obstacle(self, cycle: str, award: Award) -> Fragment:
-        """Return the label beside a proposal that cannot be awarded, or nothing for any other."""
+        """Return the label beside a proposal that cannot be awarded or whose dossier was sent back, or nothing."""
+        if award.progress.owed and award.progress.owed.step == "complete":
+            returned = self._t("hồ sơ bị trả lại để bổ sung", "the dossier was returned")
+            return join(" ", _wrapping_tag(returned, "warning"))
         if reason := self._s.for_cycle(cycle).award_obstacle(award):
             return join(" ", _wrapping_tag(reason, "warning"))
         return join()

@@ -147,9 +147,11 @@ class HandOver:
 
     @property
     def _is_overtaken(self) -> bool:
-        """Whether the new chair leads a year whose scoring has begun, and nobody waits for a step of the hand-over."""
+        """Whether nobody waits for a step of the hand-over, and either none is left or the new year's scoring has begun."""
         if self.chair is None or self.awaits_recognition or self.invitations:
             return False
+        if self.chair_records and not self.can_pass_role:
+            return True
         return bool(units.scored_units(self._request.ledger.units, self.cycle))
 
     @property

@@ -91,10 +91,7 @@ def _describe_winners(
             won = f"{'trúng cử' if ballot.about in {'chair', 'deputy'} else 'được đề nghị tặng'} {title}"
             is_one = len(ballot.passed) == 1
             return f"Đơn vị {won}: {listed}." if is_one else f"Các đơn vị {won} gồm: {listed}."
-        return formatter.t(
-            f"Đạt, theo số phiếu rồi đến xếp hạng: {listed}.",
-            f"Passed, by votes and then by rank: {listed}.",
-        )
+        return formatter.t(f"Đạt: {listed}.", f"Passed: {listed}.")
     enough = 1 if ballot.tie_round else ballot.needed or 1
     dropped = [code for code in ballot.nominees if ballot.votes.get(code, 0) >= enough]
     if not ballot.reached and dropped:

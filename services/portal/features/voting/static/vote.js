@@ -50,6 +50,9 @@ function showOwnVote(screen) {
   const own = `.own-vote[data-ballot="${place.dataset.ballot}"]`;
   if (Number(screen.dataset.position) < signedAt) return;
   if (!signedAt) {
+    // A colleague or the secretary may have changed the vote since this form was opened.
+    const counted = screen.querySelector(own)?.dataset.counted;
+    if (counted) document.getElementById("counted").textContent = counted;
     document.getElementById("vote-time").replaceChildren(...screen.querySelectorAll(`${own} .help`));
     return;
   }
