@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from services.reporting.projections.log.corrections import replacements_at_positions
 from services.reporting.projections.reports.report_queries import list_reports
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.voting.outdated import annulments
+from services.reporting.projections.voting.outdated import annulled_proposal_positions
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -29,8 +29,7 @@ def of_ranking(data: DocumentData) -> list[int]:
 
 def of_submission(data: DocumentData) -> list[int]:
     """Return where the submitted ranking replaced another, and where results on titles were annulled."""
-    annulled = data.read.rows(annulments, cycle=data.cycle)
-    return [*_if_replacing(data.ranking), *(row["position"] for row in annulled if row["units"])]
+    return [*_if_replacing(data.ranking), *annulled_proposal_positions(data.read, data.cycle)]
 
 
 def of_cluster_report(data: DocumentData) -> list[int]:

@@ -359,3 +359,8 @@ def _results_outdated_by_annulment(
         )
         if unit in annulment["units"] and rests_on_it and (unit, about) not in proposed:
             yield _mark("award", row, "annulment", since)
+
+
+def annulled_proposal_positions(read: ReadSnapshot, cycle: str) -> list[int]:
+    """Return the log positions of the annulments by which proposals of *cycle* lapsed."""
+    return [row["position"] for row in read.rows(annulments, cycle=cycle) if row["units"]]
