@@ -13,6 +13,7 @@ from thidua.law import in_force as law
 FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"})
 FOUNDERS = ("AA", "BB", "CC", "DD")
 NEWCOMER = "EE"
+DEPUTY = "BB"
 POINTS = {"AA": 46, "BB": 48, "CC": 50, "DD": 45, "EE": 47}
 """What each unit gets on each of the two criteria."""
 
@@ -34,6 +35,7 @@ class Cluster:
     has_school_year: bool = False
     has_deadline: bool = True
     is_divided: bool = False
+    chair_resigns: bool = False
 
     def year_end(self, year, day=15):
         """Return a day of the month in which the year's reports are due."""
@@ -68,6 +70,7 @@ class Cluster:
             has_school_year=chance.random() < 1 / 5 or template == "truong-hoc",
             has_deadline=chance.random() < 3 / 4,
             is_divided=chance.random() < 1 / 2,
+            chair_resigns=chance.random() < 1 / 2,
         )
 
 

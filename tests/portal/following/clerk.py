@@ -207,6 +207,8 @@ class Clerk:
             names = sorted(set(slip.xpath(".//input/@name")))
             if self.cluster.is_divided:
                 self.chance.shuffle(names)
+            elif self.cluster.chair_resigns:
+                names.sort(key=lambda name: answers.DEPUTY not in name)
             values |= {name: ["yes"] for name in names[: int(slip.get("data-most") or len(names))]}
         return values
 

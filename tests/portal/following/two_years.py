@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 from datetime import UTC, datetime, timedelta
 
 import time_machine
@@ -11,9 +12,11 @@ from services.ballots.queries import YearEndState
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.following import answers
 from tests.portal.following.clerk import Clerk, words
+from tests.portal.following.required import awaited_tasks
 from tests.portal.support.open_desk import AUTHORITY
 from tests.support.clock import LAST_YEAR
 from thidua.clock import local_day, to_ms
+from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import cycle_date_range, regulation_in_force
@@ -25,6 +28,7 @@ _PAUSES = [timedelta(hours=5), timedelta(days=2)]
 _LONG_PAUSE = timedelta(days=40)
 _GIVEN_UP = datetime(YEARS[-1] + 2, 3, 1, tzinfo=UTC)
 _MOST_SIGNATURES = 350
+_YEAR_END = {"report-submitted", "score-sheet-submitted", "cross-check-planned", "scores-agreed"}
 
 
 class TwoYears:
@@ -39,6 +43,7 @@ class TwoYears:
         self.signed = set()
         self.awarded = set()
         self.on_paper = set()
+        self.has_resigned = False
         self.expected = {cycle: set(answers.FOUNDERS) - {cluster.silent} for cycle in CYCLES}
 
     async def play(self):
@@ -98,6 +103,9 @@ class TwoYears:
         draft = {"hoi-nghi/ngay": met, "hoi-nghi/dia-diem": "Hội trường"}
         votes = [name for name in await self._cells("hoi-nghi", draft) if name.endswith("/co/CC")]
         draft |= {name: "4" for name in votes if name == votes[0] or "/chair/" in name}
+        if self.cluster.chair_resigns:
+            cells = await self._cells("hoi-nghi", draft)
+            draft |= {x: "4" for x in cells if re.search(f"/deputy/.*co/{answers.DEPUTY}$", x)}
         await sign(draft | {"to-trinh/tep": answers.FILE, "to-trinh/ngay": reported})
 
     async def _cells(self, tab, draft):
@@ -113,8 +121,50 @@ class TwoYears:
                 pauses = iter(_PAUSES)
                 self._wait(timedelta(seconds=2))
                 continue
+            self._check_nothing_is_hidden()
+            if self._maybe_end_chairs_term():
+                continue
             assert self.now < _GIVEN_UP, await self._dead_end()
             self._wait(next(pauses, _LONG_PAUSE))
+
+    def _check_nothing_is_hidden(self):
+        """Check, while no desk has a task, that nobody waits for a step that a judge requires."""
+        ledger = self.authority.desk.ledger
+        for year, cycle in zip(YEARS, CYCLES, strict=True):
+            excused = self._steps_not_asked(year, cycle)
+            for code, task, waiting in awaited_tasks(ledger, cycle, self.clerks, self.now, excused):
+                raise AssertionError(f"no desk shows {task.name} of {code}, which {waiting} await")
+
+    def _steps_not_asked(self, year, cycle):
+        """Return the kinds of step that the cluster does not use, or whose turn has not come."""
+        cluster = self.cluster
+        steps = set()
+        if not cluster.has_pledge or cycle in self.on_paper:
+            steps |= {"pledge-drafted"}
+        if local_day(self.now) < cluster.season(year):
+            steps |= _YEAR_END
+        state = YearEndState(self.authority.desk.ledger.ballots, cycle, self.now)
+        if any(meeting.state != "closed" for meeting in state.meetings):
+            # The hall takes one item at a time, and `_check_agenda` checks that it leaves none out.
+            steps |= {"nomination-submitted"}
+        return steps
+
+    def _maybe_end_chairs_term(self):
+        """Let the second year's chair resign, once that year has begun and has its rules."""
+        ledger = self.authority.desk.ledger
+        frame, today = ledger.frame(CYCLES[1]), local_day(self.now)
+        first_day, last_day = cycle_date_range(ledger.registry(AUTHORITY), frame)
+        if not (self.cluster.chair_resigns and frame.rulebook and first_day < today < last_day):
+            return False
+        chair, *_ = ledger.seats(CYCLES[1], today)
+        if self.has_resigned or frame.closed or chair.holder is None:
+            return False
+        data = {"office": "chair", "unit": chair.holder, "ended_on": str(today)}
+        data |= {"decision": "70/QĐ", "reason": "Xin thôi"}
+        self.authority.send([{"type": b.OfficerTermEnded.TYPE, "subject": CYCLES[1], "data": data}])
+        self.diary.append(f"{self.now:%F %R} {chair.holder} resigns")
+        self.has_resigned = True
+        return True
 
     def _wait(self, pause):
         self.clock.shift(pause)
