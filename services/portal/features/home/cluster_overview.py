@@ -13,10 +13,10 @@ from services.portal.core.rendering.paging import ListPage, paginate
 from services.portal.features.home.cycle_cache import CycleCache
 from services.portal.features.home.idle_chores import idle_chores
 from services.reporting.authority_work import count_pending_authority_tasks
-from services.reporting.name_order import name_key
 from services.reporting.projections.officers.leadership import acting_officers, preload_officers
 from services.reporting.projections.officers.seat_sentences import Vacancy, vacancies
 from services.reporting.projections.officers.seats import read_seats
+from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.year.board import read_progress_boards
 from services.reporting.projections.year.cycles import Cycle, cycles
@@ -235,7 +235,9 @@ def _cluster_rows(
         rows.append(
             ClusterRow(subject, name, is_open, is_closed, waiting, others, cluster not in begun)
         )
-    return sorted(rows, key=lambda row: (not row.work, name_key(row.name)))
+    by_subject = {row.cycle: row for row in rows}
+    listed = (by_subject[subject] for subject in sort_by_cluster(request.read, by_subject))
+    return sorted(listed, key=lambda row: not row.work)
 
 
 def _matches_state_filter(row: ClusterRow, state: StateFilter) -> bool:

@@ -158,7 +158,7 @@ class _HomePages(DeskPages):
         self, request: DeskRequest, year: int | None, state: StateFilter, page: int
     ) -> Response:
         code, registry_tasks = request.code, request.tasks(request.now, request.code)
-        clusters = [f"{code}/{cluster}" for cluster in request.ledger.registry(code).clusters]
+        clusters = [f"{code}/{cluster}" for cluster in request.ledger.clusters(code)]
         return self._render(
             "authority_home.html",
             f"{ROOT}/{code}",
