@@ -185,7 +185,7 @@ def short_review(planned: PlannedYear, task: OpenedTask) -> ShortReview:
     )
 
 
-def events_to_sign(planned: PlannedYear, task: OpenedTask | None) -> JSONResponse:
+def events_to_sign(planned: PlannedYear, task: OpenedTask | None = None) -> JSONResponse:
     """
     Return the final events of a draft that includes the answers to the review's questions.
 

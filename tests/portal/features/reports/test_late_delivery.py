@@ -61,7 +61,7 @@ class Year:
         draft = format_draft({"diem/ngay-chot": Change("x")})
         page = await self.page(f"/ban-lam-viec/LCH/nam/{CYCLE}", {"nhap": draft})
         assert page.xpath("//*[@id='year-review']")
-        return page.xpath("//p[a[@class='remedy']]")
+        return page.xpath("//*[a[@class='remedy']]")
 
     async def api(self, part):
         return (await self.site.visitor().get(f"/v1/cycles/{CYCLE}/{part}")).json()["data"]
