@@ -54,7 +54,9 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
             output = run_block(stack, words)
             require(expected in output, output)
     with steps.step("a backup and its check, with the copy of the keys"):
-        stack.operator("backup", "/backups/one", "--secrets", "/secrets", "--keys", "/keys/one")
+        stack.operator(
+            "backup", "/backups/one", "--secrets", "/secrets", "--plain-keys", "--keys", "/keys/one"
+        )
         checked = stack.operator("backup", "/backups/one", "--check", "--keys", "/keys/one")
         require("/keys/one" in checked and "!" not in checked, checked)
     with steps.step("restored onto empty volumes, with the copied keys") as notes:

@@ -22,7 +22,11 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
         served.start(*IDENTITY, "--access", "public")
         last = served.register_unit("LCA")
         before = [entry(served.url, position) for position in range(1, last + 1)]
-        succeeded(served.admin("backup", folder / "backups" / "one", "--keys", folder / "keys"))
+        succeeded(
+            served.admin(
+                "backup", folder / "backups" / "one", "--plain-keys", "--keys", folder / "keys"
+            )
+        )
     with steps.step("restored into an empty compose stack") as words:
         shutil.copytree(folder / "keys", folder / "secrets")
         stack.setup = stack.setup.model_copy(update={"origin": ORIGIN})
@@ -37,7 +41,9 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
         words.append(f"{last} entries, byte for byte")
     with steps.step("the stack records a new event and can be backed up") as words:
         words.append(f"position {served.register_unit('HGI', stack.pages_url)}")
-        stack.operator("backup", "/backups/two", "--secrets", "/secrets", "--keys", "/keys/two")
+        stack.operator(
+            "backup", "/backups/two", "--secrets", "/secrets", "--plain-keys", "--keys", "/keys/two"
+        )
     with steps.step("the image refuses to download a server"):
         python = ("run", "--rm", "--no-deps", "--no-TTY", "--entrypoint", "python", "operator")
         try:

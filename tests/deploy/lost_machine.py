@@ -113,7 +113,15 @@ def prove_lost_machine(stack: Stack, steps: Steps) -> None:
             _configure(stack, s3.url(), alerts_url)
             acknowledged.register_unit(stack)
             acknowledged.upload_file(stack)
-            stack.operator("backup", "/backups/one", "--secrets", "/secrets", "--keys", "/keys/one")
+            stack.operator(
+                "backup",
+                "/backups/one",
+                "--secrets",
+                "/secrets",
+                "--plain-keys",
+                "--keys",
+                "/keys/one",
+            )
         with steps.step("the commit point is unreachable: the caretaker sends an alert"):
             # Without a grace period, the start of the services may have caused an alert too.
             wait_until(lambda: not _reports_commit_point(alerts), lambda: f"recovery: {alerts}")

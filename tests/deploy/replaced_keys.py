@@ -46,7 +46,9 @@ def _prove(stack: Stack, steps: Steps, name_commit_point: str) -> None:
         stack.up()
         root, first = stack.root_key(), _state(stack)["key_fingerprint"]
         register(stack, root, "LCA")
-        stack.operator("backup", "/backups/one", "--secrets", "/secrets", "--keys", "/keys/one")
+        stack.operator(
+            "backup", "/backups/one", "--secrets", "/secrets", "--plain-keys", "--keys", "/keys/one"
+        )
         require("is running" in _refusal(stack, "log replace-keys --yes"), "it did not refuse")
     with steps.step("the manual: a new key and new passwords") as notes:
         _type(stack, find_command("&& rm redis_url_*"))

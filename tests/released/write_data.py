@@ -103,7 +103,9 @@ def system(folder: Path, target: Path) -> None:
         draft = stored_draft(box)
         published(box)
         home = create_installation(box, folder / "home")
-        done = home.backup(folder / "backup" / "backup", "--keys", str(folder / "backup" / "keys"))
+        done = home.backup(
+            folder / "backup" / "backup", "--plain-keys", "--keys", str(folder / "backup" / "keys")
+        )
         if done.exit_code:
             raise SystemExit(done.output)
         links = linked_addresses(box.site)

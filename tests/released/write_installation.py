@@ -40,7 +40,9 @@ def record_installation(work: Path, target: Path) -> None:
         served.start(*IDENTITY, "--access", "members", **outgoing)
         served.register_unit("LCA")
         _subscribe(served.data / "notifications")
-        succeeded(served.admin("backup", target / "backup", "--keys", target / "keys"))
+        succeeded(
+            served.admin("backup", target / "backup", "--plain-keys", "--keys", target / "keys")
+        )
         # A scheduled backup leaves out a settings file that seems to hold a password.
         settings = (served.data / "settings.env").read_text(encoding="utf-8")
         (served.data / "settings.env").write_text(f"{settings}# smtp://a:b@example.vn\n", "utf-8")

@@ -78,7 +78,9 @@ def _confirm(machine):
     assert "Warning" not in confirmed.stderr, confirmed.stderr
     keys = machine.work / "keys"
     secrets = machine.served.data / "secrets"
-    succeeded(machine.as_operator("backups", "copy-keys", keys, "--secrets", secrets))
+    succeeded(
+        machine.as_operator("backups", "copy-keys", "--plain-keys", keys, "--secrets", secrets)
+    )
     succeeded(machine.as_operator("backups", "confirm-copy", keys, "--place", "Két sắt"))
 
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 from fnmatch import fnmatchcase
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from pathlib import Path, PurePath
+    from pathlib import PurePath
 
 _PATTERNS: Final = (
     # macOS, and the servers of its file sharing
@@ -45,7 +47,10 @@ def is_added(relative: PurePath) -> bool:
     )
 
 
-def list_own_files(folder: Path) -> list[Path]:
+def list_own_files(folder: Path, *, follows_links: bool = False) -> list[Path]:
     """Return the files below *folder* in order, without the added ones."""
-    paths = (path for path in folder.rglob("*") if not is_added(path.relative_to(folder)))
-    return sorted(path for path in paths if path.is_file())
+    walk = os.walk(folder, followlinks=follows_links)
+    paths = (Path(parent, name) for parent, _, names in walk for name in names)
+    return sorted(
+        path for path in paths if path.is_file() and not is_added(path.relative_to(folder))
+    )

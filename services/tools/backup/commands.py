@@ -24,13 +24,12 @@ from services.tools.backup.checking import VerifiedBackup, verify_backup
 from services.tools.backup.create import (
     LATER_ENTRIES_COMMITTED,
     BackupSources,
-    back_up_keys,
     check_folders_separate,
     create_backup,
     omission_message,
 )
 from services.tools.backup.destination import check_manual_target
-from services.tools.backup.encrypted_keys import open_keys_copy
+from services.tools.backup.encrypted_keys import open_keys_copy, write_keys_copy
 from services.tools.backup.key_checks import (
     CheckedKeys,
     check_keys,
@@ -50,12 +49,13 @@ from services.tools.operations.log.log_commands import (
     load_trust_policy,
 )
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
-from thidua._language import both, concat, labelled
+from thidua._language import both, concat, join, labelled
 from thidua.cli._help import command_help
 from thidua.cli._progress import progress_bar
 from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, show
 from thidua.clock import WallClock
+from thidua.errors import RejectError
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.stream_reader import new_client, wait_for_redis
@@ -116,6 +116,18 @@ EvidenceDir = Annotated[
 ]
 
 
+PlainKeys = Annotated[
+    bool,
+    typer.Option(
+        "--plain-keys",
+        help=both(
+            "Không mã hóa bản sao khóa. Ai đọc được bản sao đều chiếm được sổ.",
+            "Do not encrypt the copy of the keys. Whoever reads it can take over the log.",
+        ),
+    ),
+]
+
+
 class BackupSettings(EvidenceStoreSettings):
     """The locations of a running system's data."""
 
@@ -156,7 +168,7 @@ class BackupSettings(EvidenceStoreSettings):
     Sao lưu hệ thống đang chạy, hoặc kiểm tra bản sao lưu.
 
     Với `thidua serve`, chạy qua `thidua admin` như trong ví dụ. Với Compose, dùng container `operator`. Thư mục phải
-    chưa có và chỉ xuất hiện khi đã ghi xong. Bản sao lưu không chứa khóa: dùng --keys để chép khóa ra nơi
+    chưa có và chỉ xuất hiện khi đã ghi xong. Bản sao lưu không chứa khóa: --keys ghi bản sao khóa có mã hóa ra nơi
     khác. --check kiểm tra bản sao lưu và khóa như khi khôi phục, không ghi gì vào sổ.
     """,
     examples=[
@@ -206,6 +218,7 @@ def backup(
             envvar="THIDUA_CONFIGURATION",
         ),
     ] = None,
+    is_plain: PlainKeys = False,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
     database_url: DatabaseUrl = None,
@@ -218,8 +231,8 @@ def backup(
     Back up the whole running system, or check a backup.
 
     With `thidua serve`, run it through `thidua admin`, as in the examples. With Compose, use the `operator` container.
-    The folder must not exist yet and is created atomically. Keys are never included: use --keys to copy them
-    elsewhere. --check applies the tests of restore to the backup and the keys, and writes nothing to the log.
+    The folder must not exist yet and is created atomically. Keys are never included: --keys writes an encrypted
+    copy elsewhere. --check applies the tests of restore to the backup and the keys, and writes nothing to the log.
     """
     with exit_on_error():
         if check_only:
@@ -256,9 +269,25 @@ def backup(
             if engine is not None:
                 engine.dispose()
         record_backup(folder, manifest, sha256)
-        keys_manifest = (
-            None if keys is None else back_up_keys(secrets or home, keys, trust_policy.log.name)
-        )
+        keys_manifest = None
+        if keys is not None:
+            copy = write_keys_copy(
+                secrets or home,
+                keys,
+                trust_policy.log.name,
+                settings=next(iter(configuration or ()), None),
+                is_plain=is_plain,
+            )
+            try:
+                with copy as (_, keys_manifest):
+                    pass
+            except RejectError:
+                # The backup is whole, and a script must not discard it along with the failure.
+                echo(
+                    join("\n", _format_backup_summary(folder, manifest, sha256, None, None)),
+                    err=True,
+                )
+                raise
     document = {"folder": str(folder), "sha256": sha256, **manifest.model_dump(exclude={"files"})}
     show(
         document,
@@ -426,7 +455,7 @@ def _format_backup_summary(
             both("khóa", "keys"),
             28,
             both("KHÔNG CÓ trong bản sao lưu này; cần sao riêng", "NOT COPIED with this backup"),
-            ": backups copy-keys --encrypt",
+            ": backups copy-keys",
         )
     else:
         names = ", ".join(file.path for file in keys_manifest.files)

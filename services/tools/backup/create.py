@@ -42,6 +42,7 @@ from services.tools.backup.evidence_copy import EvidenceBackupCopier, evidence_r
 from services.tools.backup.manifest import (
     ARCHIVE,
     MANIFEST,
+    SETTINGS_COPY,
     SUM,
     KeysManifest,
     LogSummary,
@@ -305,21 +306,28 @@ def copy_archive_files(draft: AtomicFolderWriter, public: Path, members: Iterabl
             draft.write(f"{ARCHIVE}/{relative}", read_address(public, relative))
 
 
-def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
+def back_up_keys(
+    source: Path, target: Path, origin: str, settings: Path | None = None
+) -> KeysManifest:
     """
     Copy all key files to a separate backup folder, readable only by their owner.
 
     The log's initialisation record is copied too. Backups are verified against that record, so it must not be
-    stored with them. Raises the same errors as :func:`create_backup`.
+    stored with them. So is the file of *settings*. Raises the same errors as :func:`create_backup`.
     """
     with AtomicFolderWriter(target) as draft:
-        for path in list_own_files(source):
+        # The server reads its keys through a linked folder, such as one on an encrypted volume.
+        for path in list_own_files(source, follows_links=True):
             # Secrets that were restored by copying such a folder still contain its manifest.
-            is_derived = path in (source / MANIFEST, source / SUM) or path.is_relative_to(
-                source / MOUNTS
-            )
+            is_derived = path in (
+                source / MANIFEST,
+                source / SUM,
+                source / SETTINGS_COPY,
+            ) or path.is_relative_to(source / MOUNTS)
             if not is_derived and path.name != FOLDER_CONFIRMATION:
                 draft.copy(path, path.relative_to(source).as_posix())
+        if settings is not None:
+            draft.copy(settings, SETTINGS_COPY)
         manifest = KeysManifest(
             origin=origin, made=format_instant(WallClock().now()), files=draft.files
         )

@@ -14,6 +14,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from unicodedata import normalize
 
+import typer
+from pydantic import SecretStr
+
 from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.create import back_up_keys
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
@@ -22,6 +25,7 @@ from thidua._language import both, english
 from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import typed_passphrase
 from thidua.errors import RejectError
+from thidua.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -38,23 +42,64 @@ class PassphraseError(RejectError):
     remedy = both("Chưa ghi gì; hãy chạy lại lệnh.", "Nothing was written; run the command again.")
 
 
-def write_encrypted_copy(source: Path, target: Path, origin: str) -> KeysManifest:
-    """Ask for a new passphrase and copy the keys to the new folder *target*. Return the manifest of the encrypted files."""
-    from pysequoia import encrypt  # noqa: PLC0415 - the services import this module and never need it
+class NoPassphraseError(RejectError):
+    """Nobody can type the passphrase of a copy, and no file has it."""
 
-    with AtomicFolderWriter(target) as draft:
-        passphrase = _ask_new_passphrase(target)
-        with folder_for_keys() as folder:
-            manifest = back_up_keys(source, folder / "keys", origin)
-            packed = _pack(folder / "keys")
-        draft.write(ENCRYPTED_KEYS, encrypt(packed, passwords=[passphrase], armor=False))
-        draft.finish(manifest.model_copy(update={"files": [*draft.files]}))
-    return manifest
+    remedy = both(
+        "Hãy chạy lệnh từ bàn phím, hoặc ghi câu mật khẩu vào một tệp và nêu tệp đó trong THIDUA_KEYS_PASSPHRASE_FILE.",
+        "Run the command at a terminal, or put the passphrase into a file and name that in THIDUA_KEYS_PASSPHRASE_FILE.",
+    )
+
+    def __init__(self, copy: Path) -> None:
+        super().__init__(
+            f"{copy}: "
+            + both("bản sao khóa cần câu mật khẩu", "a copy of the keys needs a passphrase")
+        )
+
+
+class _PassphraseSettings(Settings):
+    origin: str = "unknown"
+    keys_passphrase: SecretStr | None = None
+    """The passphrase of a copy of the keys, for scripts; use ``THIDUA_KEYS_PASSPHRASE_FILE``."""
 
 
 @contextmanager
-def open_keys_copy(copy: Path) -> Iterator[Path]:
-    """Yield the folder *copy*. If it is encrypted, ask for the passphrase and yield a temporary plain copy instead."""
+def write_keys_copy(
+    source: Path, target: Path, origin: str, *, settings: Path | None, is_plain: bool
+) -> Iterator[tuple[Path, KeysManifest]]:
+    """
+    Copy the keys and the *settings* to the new folder *target*, encrypted unless it *is_plain*.
+
+    Then open what was written, check it, and yield it in plain form with its manifest.
+    """
+    passphrase = None
+    if is_plain:
+        back_up_keys(source, target, origin, settings)
+    else:
+        passphrase = _write_encrypted(source, target, origin, settings)
+    with open_keys_copy(target, passphrase) as plain:
+        manifest = read_keys_manifest(plain)
+        check_files(plain, manifest.files)
+        yield plain, manifest
+
+
+def _write_encrypted(source: Path, target: Path, origin: str, settings: Path | None) -> str:
+    """Write an encrypted copy, and return its passphrase."""
+    from pysequoia import encrypt  # noqa: PLC0415 - the services import this module and never need it
+
+    with AtomicFolderWriter(target) as draft:
+        passphrase = _new_passphrase(target)
+        with folder_for_keys() as folder:
+            manifest = back_up_keys(source, folder / "keys", origin, settings)
+            packed = _pack(folder / "keys")
+        draft.write(ENCRYPTED_KEYS, encrypt(packed, passwords=[passphrase], armor=False))
+        draft.finish(manifest.model_copy(update={"files": [*draft.files]}))
+    return passphrase
+
+
+@contextmanager
+def open_keys_copy(copy: Path, passphrase: str | None = None) -> Iterator[Path]:
+    """Yield the folder *copy*. If it is encrypted, get its *passphrase* and yield a temporary plain copy instead."""
     path = copy / ENCRYPTED_KEYS
     if not path.exists():
         yield copy
@@ -63,7 +108,7 @@ def open_keys_copy(copy: Path) -> Iterator[Path]:
 
     # This tells damage from a wrong passphrase.
     check_files(copy, read_keys_manifest(copy).files)
-    passphrase = normalize("NFC", typed_passphrase(copy))
+    passphrase = passphrase or _configured_passphrase() or _ask_passphrase(copy)
     try:
         packed = decrypt(path.read_bytes(), passwords=[passphrase]).bytes
     except RuntimeError:
@@ -78,9 +123,24 @@ def open_keys_copy(copy: Path) -> Iterator[Path]:
         yield folder
 
 
-def _ask_new_passphrase(target: Path) -> str:
-    # Vietnamese keyboards compose accents in different ways.
-    passphrase = normalize("NFC", typed_passphrase(target))
+def _configured_passphrase() -> str | None:
+    given = _PassphraseSettings.from_environment().keys_passphrase
+    return None if given is None else normalize("NFC", given.get_secret_value())
+
+
+def _ask_passphrase(copy: Path) -> str:
+    try:
+        # Vietnamese keyboards compose accents in different ways.
+        return normalize("NFC", typed_passphrase(copy))
+    except typer.Abort as error:
+        if isinstance(error.__context__, EOFError):
+            raise NoPassphraseError(copy) from None
+        raise
+
+
+def _new_passphrase(target: Path) -> str:
+    configured = _configured_passphrase()
+    passphrase = configured or _ask_passphrase(target)
     if len(passphrase) < MIN_PASSPHRASE_LENGTH:
         raise PassphraseError(
             both(
@@ -88,7 +148,7 @@ def _ask_new_passphrase(target: Path) -> str:
                 f"the passphrase needs at least {MIN_PASSPHRASE_LENGTH} characters, such as seven random words",
             )
         )
-    repeated = ask_secret(both("Nhập lại", "repeat it"))
+    repeated = configured or ask_secret(both("Nhập lại", "repeat it"))
     if normalize("NFC", repeated) != passphrase:
         raise PassphraseError(both("hai lần nhập khác nhau", "the two passphrases differ"))
     return passphrase

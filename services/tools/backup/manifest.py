@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
 ARCHIVE: Final = "archive"
 MANIFEST: Final = "manifest.json"
+SETTINGS_COPY: Final = "thidua.env"
+"""The installation's settings in a copy of the keys."""
 SUM: Final = "manifest.sha256"
 """The file with the manifest's hash, in the format of ``sha256sum --check``."""
 MAX_FILE_BYTES: Final = 1 << 30

@@ -13,14 +13,15 @@ import typer
 
 from services.tools.backup.atomic_folder import set_mode
 from services.tools.backup.bucket_copy import BackupBucket, BackupNotInBucketError
-from services.tools.backup.create import back_up_keys, check_folders_separate
+from services.tools.backup.commands import PlainKeys
+from services.tools.backup.create import check_folders_separate
 from services.tools.backup.destination import (
     WrongFolderError,
     check_folder,
     log_identifier,
     require_folder,
 )
-from services.tools.backup.encrypted_keys import open_keys_copy, write_encrypted_copy
+from services.tools.backup.encrypted_keys import open_keys_copy, write_keys_copy
 from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import (
     InvalidBackupError,
@@ -261,7 +262,7 @@ def delete_series(
 
 
 @app.command("copy-keys")
-@command_help("Sao khóa ra một thư mục mới để cất ở nơi khác.")
+@command_help("Sao khóa và thiết lập ra một thư mục mới, có mã hóa, rồi kiểm tra bản sao.")
 def copy_keys(
     folder: Annotated[
         Path,
@@ -283,43 +284,44 @@ def copy_keys(
     ] = None,
     home: Home = HOME,
     *,
-    encrypt: Annotated[
-        bool,
+    place: Annotated[
+        str | None,
         typer.Option(
-            "--encrypt",
             help=both(
-                "Hỏi câu mật khẩu và mã hóa bản sao (OpenPGP).",
-                "Ask for a passphrase, and encrypt the copy (OpenPGP).",
-            ),
+                "Nơi sẽ cất bản sao. Có mục này thì không cần chạy confirm-copy.",
+                "Where the copy will be stored. With this, confirm-copy is not needed.",
+            )
         ),
-    ] = False,
+    ] = None,
+    settings: Annotated[
+        Path | None, typer.Option(hidden=True, envvar="THIDUA_CONFIGURATION")
+    ] = None,
+    is_plain: PlainKeys = False,
+    _encrypt: Annotated[bool, typer.Option("--encrypt", hidden=True)] = False,
 ) -> None:
-    """Copy the keys to a new folder to take off the machine."""
+    """Copy the keys and the settings to a new folder, encrypted (OpenPGP), and check the copy."""
     _refuse_placeholder(folder)
+    place = None if place is None else parse_place(place)
     with exit_on_error():
         for other in (BackupScheduleSettings.from_environment().backup_dir, secrets or home):
             if other is not None:
                 check_folders_separate(other, folder)
-        write_copy = write_encrypted_copy if encrypt else back_up_keys
-        manifest = write_copy(secrets or home, folder, GenesisRecord.read(home).origin)
-    echo(concat(f"{folder}: {len(manifest.files)} ", both("tệp", "files")))
+        origin = GenesisRecord.read(home).origin
+        with write_keys_copy(
+            secrets or home, folder, origin, settings=settings, is_plain=is_plain
+        ) as (plain, manifest):
+            echo(concat(f"{folder}: {len(manifest.files)} ", both("tệp", "files")))
+            if not is_plain:
+                note(
+                    both(
+                        "Mất câu mật khẩu là mất bản sao này.",
+                        "Without the passphrase, this copy is lost.",
+                    )
+                )
+            if place is not None:
+                _print_copies(_record_copy(plain, home, place, shown_as=folder))
+                return
     warn_if_copy_lacks_root_key(file.path for file in manifest.files)
-    if encrypt:
-        note(
-            both(
-                "Mất câu mật khẩu là mất bản sao này.", "Without the passphrase, this copy is lost."
-            )
-        )
-    else:
-        note(
-            concat(
-                both(
-                    "Bản sao không mã hóa; muốn mã hóa, thêm",
-                    "the copy is not encrypted; for that, add",
-                ),
-                " --encrypt",
-            )
-        )
     installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
     name = os.path.relpath(folder, "/keys") if installation.is_compose else str(folder.absolute())
     confirm = installation.command(Suggestion.CONFIRM_KEYS, name)
@@ -377,11 +379,7 @@ def confirm_copy(
     _refuse_placeholder(folder)
     place = parse_place(place)
     with exit_on_error():
-        path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
         GenesisRecord.read(home)
-        require_folder(home, path.parent)
-        identifier = log_identifier(home) or ""
-        copies = read_record(Copies, path, identifier) or Copies(log=identifier)
         if not folder.exists():
             raise CopyRejectedError(
                 folder,
@@ -391,15 +389,28 @@ def confirm_copy(
                 ),
             )
         with open_keys_copy(folder) as plain:
-            copy = _check_copy(plain, home, identifier, place, shown_as=folder)
-        if isinstance(copy, KeysCopy):
-            copies = copies.model_copy(update={"keys": copy})
-        elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
-            copies = copies.model_copy(update={"backup": copy})
-        write_record(path, copies)
-        # The caretaker runs as another user than the operator's container.
-        set_mode(path, 0o644)
-        refresh_key_digests(home)
+            _print_copies(_record_copy(plain, home, place, shown_as=folder))
+
+
+def _record_copy(plain: Path, home: Path, place: str, *, shown_as: Path) -> Copies:
+    """Check a backup or a plain copy of the keys, record its *place*, and return all that is recorded."""
+    path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
+    require_folder(home, path.parent)
+    identifier = log_identifier(home) or ""
+    copies = read_record(Copies, path, identifier) or Copies(log=identifier)
+    copy = _check_copy(plain, home, identifier, place, shown_as=shown_as)
+    if isinstance(copy, KeysCopy):
+        copies = copies.model_copy(update={"keys": copy})
+    elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
+        copies = copies.model_copy(update={"backup": copy})
+    write_record(path, copies)
+    # The caretaker runs as another user than the operator's container.
+    set_mode(path, 0o644)
+    refresh_key_digests(home)
+    return copies
+
+
+def _print_copies(copies: Copies) -> None:
     echo(both("ĐÃ GHI NHẬN", "RECORDED"))
     if copies.backup is not None:
         echo(

@@ -32,7 +32,7 @@ class Suggestion(Enum):
 
     STATUS = "status"
     RUN_BACKUPS = "backups run"
-    COPY_KEYS = "backups copy-keys {folder} --encrypt", "backups copy-keys /keys/{folder} --encrypt"
+    COPY_KEYS = "backups copy-keys {folder}", "backups copy-keys /keys/{folder}"
     CONFIRM_KEYS = (
         "backups confirm-copy {folder} --place {place}",
         "backups confirm-copy /keys/{folder} --place {place}",

@@ -13,6 +13,7 @@ import typer
 from services.tools.backup.backup_trust import trust_commit_point
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.create import CONFIGURATION
+from services.tools.backup.manifest import SETTINGS_COPY
 from services.tools.backup.restore import AcceptFormerKey, Reason
 from services.tools.backup.retention import BackupName, oldest_first
 from services.tools.backup.scratch import scratch_folder
@@ -27,7 +28,7 @@ from services.tools.recover import steps
 from services.tools.recover.choice import NoBackupError, choose_backup
 from services.tools.recover.keys_copy import open_keys
 from services.tools.recover.plan import Plan
-from services.tools.recover.site_settings import DEFAULT_NAME, SiteSettings, choose_settings
+from services.tools.recover.site_settings import SiteSettings, choose_settings
 from services.tools.recover.sites import ComposeSite, ServedSite, stop_rehearsal, trust_certificates
 from services.tools.recover.sources import BucketSource, FolderSource, is_backup
 from services.tools.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
@@ -122,8 +123,8 @@ def recover(
         Path | None,
         typer.Option(
             help=both(
-                f"Tệp thiết lập. Mặc định: {DEFAULT_NAME} cạnh bản sao khóa.",
-                f"The settings file. Default: {DEFAULT_NAME} beside the keys.",
+                f"Tệp thiết lập. Mặc định: {SETTINGS_COPY} cạnh bản sao khóa.",
+                f"The settings file. Default: {SETTINGS_COPY} beside the keys.",
             ),
             exists=True,
             dir_okay=False,
@@ -199,7 +200,10 @@ def recover(
         if exchange or rehearsal_redis:
             trust_certificates(copy)
         vault = vault and _choose_vault_backup(vault)
-        beside = folder.absolute().parent / DEFAULT_NAME
+        beside = folder.absolute().parent / SETTINGS_COPY
+        # Without Compose, each backup has the settings, and is newer than the copy of the keys.
+        if exchange and not beside.is_file():
+            beside = copy.folder / SETTINGS_COPY
         own = choose_settings(None if rehearse else site, settings, beside)
         if not rehearse:
             site.check(own)

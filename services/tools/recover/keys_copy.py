@@ -10,7 +10,13 @@ from typing import TYPE_CHECKING, Final
 from services.tools.backup.added_files import list_own_files
 from services.tools.backup.encrypted_keys import ENCRYPTED_KEYS, open_keys_copy
 from services.tools.backup.key_checks import find_genesis_folder
-from services.tools.backup.manifest import MANIFEST, SUM, check_files, read_keys_manifest
+from services.tools.backup.manifest import (
+    MANIFEST,
+    SETTINGS_COPY,
+    SUM,
+    check_files,
+    read_keys_manifest,
+)
 from services.tools.backup.restore_files import copy_file
 from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION, GenesisRecord
 from services.tools.operations.founding.new_log import PRIVATE, RECORD
@@ -124,7 +130,9 @@ class KeysCopy:
         prefix = Path(FOUNDING) if self.home == self.folder else Path()
         for path in list_own_files(self.folder):
             relative = path.relative_to(self.folder)
-            is_derived = str(relative) in {MANIFEST, SUM} or relative.is_relative_to(MOUNTS)
+            is_derived = str(relative) in {MANIFEST, SUM, SETTINGS_COPY} or relative.is_relative_to(
+                MOUNTS
+            )
             is_root_key = path.is_relative_to(self.home) and path.match("root*.pem")
             if not is_derived and not is_root_key and path.name != FOLDER_CONFIRMATION:
                 yield path, prefix / relative

@@ -16,7 +16,6 @@ if TYPE_CHECKING:
 
     from services.tools.recover.sites import Site
 
-DEFAULT_NAME: Final = "thidua.env"
 _CLOSING_COMMENT: Final = "# " + both(
     "Sau khi khôi phục: xóa dòng sau để mở trang.",
     "After the recovery: delete the next line to open the site.",

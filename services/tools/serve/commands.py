@@ -438,7 +438,7 @@ def _welcome_lines(
     yield labelled(
         concat("  ", both("sao khóa", "copy the keys"), ":"),
         28,
-        f"{command} backups copy-keys {FOLDER} --encrypt",
+        f"{command} backups copy-keys {FOLDER}",
     )
     yield labelled(
         concat("  ", both("đường dẫn mới", "new link"), ":"), 28, f"{command} log invite"

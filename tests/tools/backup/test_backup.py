@@ -167,7 +167,7 @@ def test_an_existing_target_is_refused_and_nothing_in_it_is_touched(
     done = played.house.backup(there)
     assert (done.exit_code, list(there.iterdir())) == (1, [])
     assert "exists already" in done.output
-    done = played.house.backup(played.last, "--keys", str(tmp_path / "keys"))
+    done = played.house.backup(played.last, "--plain-keys", "--keys", str(tmp_path / "keys"))
     assert (done.exit_code, (tmp_path / "keys").exists()) == (1, False)
     done = played.house.backup(tmp_path / "new", "--keys", str(there))
     assert (done.exit_code, (tmp_path / "new").exists()) == (1, False)
@@ -178,7 +178,7 @@ def test_keys_are_never_written_into_the_backup_nor_the_backup_among_them(
     played: Played, tmp_path: Path
 ) -> None:
     for keys in (tmp_path / "new" / "keys", tmp_path / "new"):
-        done = played.house.backup(tmp_path / "new", "--keys", str(keys))
+        done = played.house.backup(tmp_path / "new", "--plain-keys", "--keys", str(keys))
         assert (done.exit_code, "outside the backup" in done.output) == (1, True)
     assert not (tmp_path / "new").exists()
     check_folders_separate(tmp_path / "one", tmp_path / "other")
@@ -454,3 +454,11 @@ def test_backup_and_restore_answer_and_refuse_in_the_chosen_language(
     assert [told.exit_code for told in results] == [0, 1, 0, 4], [told.output for told in results]
     for told in results:
         assert_only(language, told.output)
+
+
+def test_without_a_passphrase_the_backup_is_made_and_the_command_fails(played, tmp_path):
+    done = played.house.backup(tmp_path / "new", "--keys", str(tmp_path / "keys"))
+
+    assert (done.exit_code, "THIDUA_KEYS_PASSPHRASE_FILE" in done.output) == (1, True)
+    assert not (tmp_path / "keys").exists()
+    assert played.house.check(tmp_path / "new").exit_code == 0

@@ -88,7 +88,9 @@ def lost(tmp_path_factory, s3_endpoint):
         player.play()
         upload(box, player, FILES[0], folder)
         at_rest(door)
-        result = house.backup(folder / "backup", "--keys", str(folder / "keys"), "--json")
+        result = house.backup(
+            folder / "backup", "--plain-keys", "--keys", str(folder / "keys"), "--json"
+        )
         assert result.exit_code == 0, result.output
         assert json.loads(result.stdout)["evidence"] == 1
         upload(box, player, FILES[1], folder)

@@ -13,7 +13,7 @@ from unicodedata import normalize
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.backup.encrypted_keys import ENCRYPTED_KEYS
+from services.tools.backup.encrypted_keys import ENCRYPTED_KEYS, open_keys_copy
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_state import COPIES_FILE
 from thidua.testing.waiting import wait_until
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.slow
 
 PASSPHRASE = "ruộng bậc thang mùa nước đổ ải"
 KEY = b"the private key"
-COPY = ("copy-keys", "usb", "--encrypt")
+COPY = ("copy-keys", "usb")
 CONFIRM = ("confirm-copy", "usb", "--place", "Két sắt")
 
 
@@ -67,6 +67,33 @@ def test_an_outdated_or_damaged_copy_is_not_blamed_on_the_passphrase(run, copy, 
 def test_a_short_or_mistyped_passphrase_writes_nothing(run, tmp_path, typed):
     assert "Nothing was written" in run(COPY, *typed).output
     assert [path.name for path in tmp_path.iterdir()] == ["home"]
+
+
+def test_one_command_copies_linked_keys_and_the_settings_and_records_the_place(
+    run, tmp_path, monkeypatch
+):
+    keys = tmp_path / "home" / "keys"
+    keys.rename(tmp_path / "volume")
+    keys.symlink_to(tmp_path / "volume")
+    (tmp_path / "settings.env").write_text("THIDUA_BACKUP_HOURS=6")
+    (tmp_path / "words").write_text(f"{PASSPHRASE}\n", encoding="utf-8")
+    monkeypatch.setenv("THIDUA_CONFIGURATION", "settings.env")
+    monkeypatch.setenv("THIDUA_KEYS_PASSPHRASE_FILE", "words")
+
+    made = run((*COPY, "--encrypt", "--place", "Két sắt"))
+
+    assert "RECORDED" in made.output
+    assert "Két sắt" in (tmp_path / "backups" / COPIES_FILE).read_text(encoding="utf-8")
+    with open_keys_copy(tmp_path / "usb", PASSPHRASE) as plain:
+        assert (plain / "keys" / "units.pem").read_bytes() == KEY
+        assert (plain / "thidua.env").read_text() == "THIDUA_BACKUP_HOURS=6"
+
+
+def test_a_script_without_a_passphrase_gets_no_copy(run, tmp_path):
+    refused = run(COPY)
+
+    assert (refused.exit_code, "THIDUA_KEYS_PASSPHRASE_FILE" in refused.output) == (1, True)
+    assert not (tmp_path / "usb").exists()
 
 
 @pytest.mark.foreign

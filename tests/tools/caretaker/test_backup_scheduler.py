@@ -265,8 +265,8 @@ def test_the_vaults_backups_must_be_separate_from_the_logs(machine):
 @pytest.mark.everyday("thidua backups")
 def test_confirmed_keys_count_until_a_key_changes(machine):
     keys = machine.root / "keys"
-    assert machine.command("copy-keys", machine.folder / "keys").exit_code == 1
-    assert machine.command("copy-keys", keys).exit_code == 0
+    assert machine.command("copy-keys", "--plain-keys", machine.folder / "keys").exit_code == 1
+    assert machine.command("copy-keys", "--plain-keys", keys).exit_code == 0
     assert "keys-not-copied" in machine.report.warnings
     assert machine.command("confirm-copy", keys, "--place", " ").exit_code == 2
     assert machine.command("confirm-copy", keys, "--place", "Két sắt").exit_code == 0
@@ -281,23 +281,27 @@ def test_a_copy_of_the_keys_says_if_it_lacks_the_root_key(machine):
     warning = "LACKS the root key"
     root_key = machine.root / "home" / "keys" / "root.pem"
     root_key.write_text("the root key")
-    assert warning not in machine.command("copy-keys", machine.root / "first").output
+    assert (
+        warning not in machine.command("copy-keys", "--plain-keys", machine.root / "first").output
+    )
     root_key.unlink()
     later = machine.root / "later"
-    assert warning in machine.command("copy-keys", later).output
+    assert warning in machine.command("copy-keys", "--plain-keys", later).output
     assert warning in machine.command("confirm-copy", later, "--place", "Két").output
 
 
 def test_the_command_that_copy_keys_suggests_confirms_the_copy(machine):
-    suggestion = machine.command("copy-keys", machine.root / "my keys").output.splitlines()[-1]
+    suggestion = machine.command(
+        "copy-keys", "--plain-keys", machine.root / "my keys"
+    ).output.splitlines()[-1]
     assert machine.command(*shlex.split(suggestion.replace(PLACE, "Két"))[2:]).exit_code == 0
     assert "keys-not-copied" not in machine.report.warnings
 
 
 def test_the_placeholders_of_a_suggestion_are_refused(machine):
-    machine.command("copy-keys", machine.root / "keys")
+    machine.command("copy-keys", "--plain-keys", machine.root / "keys")
     for arguments in (
-        ("copy-keys", machine.root / FOLDER),
+        ("copy-keys", "--plain-keys", machine.root / FOLDER),
         ("confirm-copy", FOLDER, "--place", "Két sắt"),
         ("confirm-copy", machine.root / "keys", "--place", PLACE),
     ):
@@ -315,7 +319,9 @@ def test_the_keys_must_be_copied_again_when_a_secret_is_added_or_changed(tmp_pat
         return machine.command("confirm-copy", tmp_path / copy, "--place", "Két sắt")
 
     def copy_keys(copy):
-        machine.command("copy-keys", tmp_path / copy, "--secrets", tmp_path / "secrets")
+        machine.command(
+            "copy-keys", "--plain-keys", tmp_path / copy, "--secrets", tmp_path / "secrets"
+        )
         assert confirm(copy).exit_code == 0
         assert "keys-not-copied" not in machine.report.warnings
 
@@ -347,7 +353,7 @@ def test_a_secret_that_changes_after_the_start_is_noticed_and_its_copy_counts(tm
         machine.scheduler.runner.environment["THIDUA_DATA"] = str(tmp_path)
 
     def copy_keys(name):
-        machine.command("copy-keys", tmp_path / name, "--secrets", secrets)
+        machine.command("copy-keys", "--plain-keys", tmp_path / name, "--secrets", secrets)
         assert machine.command("confirm-copy", tmp_path / name, "--place", "Két").exit_code == 0
         assert "keys-not-copied" not in machine.report.warnings
 
@@ -383,7 +389,7 @@ def test_a_record_of_the_keys_from_before_secrets_were_recorded_still_counts(mac
 
 def test_a_copy_with_an_extra_file_is_refused_until_the_file_is_moved_out(machine):
     keys = machine.root / "keys"
-    machine.command("copy-keys", keys)
+    machine.command("copy-keys", "--plain-keys", keys)
     (keys / "settings.env").touch()
     refused = machine.command("confirm-copy", keys, "--place", "Két sắt")
     assert (refused.exit_code, refused.output.startswith("settings.env: tệp thừa")) == (4, True)
@@ -397,7 +403,7 @@ def test_the_keys_must_be_copied_again_when_the_commit_point_changes(machine):
         (machine.home / "commit_point_url").write_text(f"{BUCKET}/{name}")
         machine.start()
         assert "keys-not-copied" in machine.report.warnings
-        machine.command("copy-keys", machine.root / name)
+        machine.command("copy-keys", "--plain-keys", machine.root / name)
         machine.command("confirm-copy", machine.root / name, "--place", "Két sắt")
         assert "keys-not-copied" not in machine.report.warnings
 
@@ -406,13 +412,13 @@ def test_the_keys_must_be_copied_again_when_the_commit_point_changes(machine):
 def test_the_keys_must_be_copied_again_after_leaving_the_commit_point(machine, leave):
     old, new = machine.root / "old", machine.root / "new"
     (machine.home / "commit_point_url").write_text(BUCKET)
-    machine.command("copy-keys", old)
+    machine.command("copy-keys", "--plain-keys", old)
     assert machine.command("confirm-copy", old, "--place", "Két sắt").exit_code == 0
     leave(machine.home / "commit_point_url")
     machine.start()
     assert "former commit point" in machine.command("confirm-copy", old, "--place", "x").output
     assert "have changed" in machine.report.warnings["keys-not-copied"]
-    machine.command("copy-keys", new)
+    machine.command("copy-keys", "--plain-keys", new)
     machine.command("confirm-copy", new, "--place", "Két sắt")
     assert "keys-not-copied" not in machine.report.warnings
 
@@ -420,7 +426,7 @@ def test_the_keys_must_be_copied_again_after_leaving_the_commit_point(machine, l
 def test_taking_the_root_key_off_the_machine_needs_no_new_copy(machine):
     (machine.home / "keys" / "root.pem").write_text("root key")
     (machine.home / "commit_point_url").write_text(BUCKET)
-    machine.command("copy-keys", machine.root / "keys")
+    machine.command("copy-keys", "--plain-keys", machine.root / "keys")
     machine.command("confirm-copy", machine.root / "keys", "--place", "Két sắt")
     (machine.home / "keys" / "root.pem").unlink()
     machine.start()

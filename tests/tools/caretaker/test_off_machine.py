@@ -212,7 +212,7 @@ async def test_a_withdrawn_folder_is_used_again_and_counts_as_local(machine):
 
 
 async def test_a_machine_that_is_restored_from_the_keys_has_no_confirmation(machine):
-    machine.command("copy-keys", machine.root / "keys")
+    machine.command("copy-keys", "--plain-keys", machine.root / "keys")
     shutil.rmtree(machine.home)
     shutil.copytree(machine.root / "keys", machine.home)
     unmount(machine)

@@ -78,7 +78,7 @@ def lost(tmp_path_factory):
             succeeded(served.admin("backup", folder / "nas" / name))
         last = entry(served.url, ends[NEWEST])
         succeeded(served.admin("vault", "backup", folder / "vault"))
-        succeeded(served.admin("backups", "copy-keys", folder / "plain"))
+        succeeded(served.admin("backups", "copy-keys", "--plain-keys", folder / "plain"))
         copy = ("admin", "--data", served.data, "backups", "copy-keys", folder / "encrypted")
         succeeded(thidua(*copy, "--encrypt", typed=f"{PASSPHRASE}\n" * 2))
     ahead = {"made": "2999-01-04T19:00:00.000Z"}
@@ -376,7 +376,9 @@ def test_neither_outdated_keys_nor_a_former_keys_backup_pass_with_yes(lost, new)
         old.keys = new.keys
         succeeded(recover(old, new.nas, "--yes"))
         succeeded(old.admin("log", "replace-keys", "--yes"))
-        succeeded(old.admin("backup", new.folder / "later" / "one", "--keys", newer))
+        succeeded(
+            old.admin("backup", new.folder / "later" / "one", "--plain-keys", "--keys", newer)
+        )
     shutil.copytree(new.nas / NEWEST, new.folder / "later" / NEWEST)
 
     outdated = recover(new, new.folder / "later", "--yes")

@@ -85,7 +85,9 @@ def replaced(tmp_path_factory):
     folder = tmp_path_factory.mktemp("door-key")
     with Served(folder) as served:
         served.start(*IDENTITY, "--access", "public")
-        succeeded(served.admin("backup", folder / "old", "--keys", folder / "old-keys"))
+        succeeded(
+            served.admin("backup", folder / "old", "--plain-keys", "--keys", folder / "old-keys")
+        )
         leaked = (home(served) / "keys" / "door.pem").read_bytes()
 
         output = succeeded(
@@ -109,7 +111,9 @@ def replaced(tmp_path_factory):
         served.kill_all()
         served.start()
         assert signer_of_new_receipt(served, "LCA", waiting["spki"]) == NEW
-        succeeded(served.admin("backup", folder / "new", "--keys", folder / "new-keys"))
+        succeeded(
+            served.admin("backup", folder / "new", "--plain-keys", "--keys", folder / "new-keys")
+        )
         served.kill_all()
         copies = (folder / name for name in ("old", "old-keys", "new", "new-keys"))
         yield Replaced(served, waiting["spki"], *copies)

@@ -103,7 +103,11 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
         wait_until(
             lambda: "still to be replaced: 1 other key;" in warnings(served), "the door's step"
         )
-        succeeded(served.admin("backup", tmp_path / "backup-3", "--keys", tmp_path / "keys-3"))
+        succeeded(
+            served.admin(
+                "backup", tmp_path / "backup-3", "--plain-keys", "--keys", tmp_path / "keys-3"
+            )
+        )
 
     for number in (1, 2):
         with Served(tmp_path, f"restored-{number}") as restored:

@@ -80,5 +80,7 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         assert option == "--revoke SNVLC/van-thu"
         assert "is revoked" in succeeded(served.admin("log", "invite", *option.split()))
         assert served.admin("log", "invite", *option.split()).returncode == 1
-        succeeded(served.admin("backup", tmp_path / "backup", "--keys", tmp_path / "keys"))
+        succeeded(
+            served.admin("backup", tmp_path / "backup", "--plain-keys", "--keys", tmp_path / "keys")
+        )
         succeeded(served.admin("backup", tmp_path / "backup", "--check"))

@@ -77,7 +77,9 @@ def test_a_file_that_a_restore_lost_is_named_until_its_unit_uploads_it_again(
         served.start(*IDENTITY, "--access", "members")
         cycle, unit = open_year(served)
         root = root_publisher(served).key.verifying_key.spki
-        succeeded(served.admin("backup", tmp_path / "backup", "--keys", tmp_path / "keys"))
+        succeeded(
+            served.admin("backup", tmp_path / "backup", "--plain-keys", "--keys", tmp_path / "keys")
+        )
         store = EvidenceClient(served.url, ORIGIN, KID, unit.key)
         sha256 = store.put(file, unit="LCA", subject=cycle)["hash"]
         cited = thidua.events.Evidence(sha256=sha256, bytes=file.stat().st_size, name=file.name)
