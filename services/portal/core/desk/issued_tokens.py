@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.log.timeline import signers_of_recorded_entries
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Collection, Iterator
     from datetime import date
 
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
@@ -48,15 +48,11 @@ def valid_tokens(read: ReadSnapshot, live: LiveLedger, today: date) -> list[Issu
 
 
 def entries_of_types(
-    read: ReadSnapshot, live: LiveLedger, ledger: Ledger, types: Sequence[str]
+    read: ReadSnapshot, live: LiveLedger, ledger: Ledger, types: Collection[str]
 ) -> Iterator[tuple[int, str]]:
     """Yield the position and signing key of the recorded entries of these *types*, also those that the read models lack so far."""
-    yield from sorted(
-        (position, kid)
-        for name in types
-        for position, kid in read.values(timeline, "position", "kid", type=name, outcome="recorded")
-        if position <= ledger.position
-    )
+    projected = signers_of_recorded_entries(read, types)
+    yield from (one for one in projected if one[0] <= ledger.position)
     for position in range(read.position + 1, ledger.position + 1):
         if (event := live.recorded_event(position)) and event.type in types:
             yield position, event.kid

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.forms.form_parsing import FieldError
 from services.portal.core.ledger.activation import pending_activations
-from services.reporting.projections.year.cycles import cycles
+from services.reporting.projections.year.cycles import all_cycles
 from thidua._release import development_warning
 from thidua.contracts._subject import parse_subject
 from thidua.deciding.judge_versions import NEWEST
@@ -78,8 +78,8 @@ def activation_question(request: DeskRequest) -> ActivationQuestion | None:
 
 def running_years(request: DeskRequest) -> list[str]:
     """Return the cycles of all authorities that are open, oldest first."""
-    rows = request.read.values(cycles, "year", "cycle", "opened", "closed")
-    return [cycle for _, cycle, opened, closed in sorted(rows) if opened and not closed]
+    running = (one for one in all_cycles(request.read) if one.opened and not one.closed)
+    return [one.cycle for one in sorted(running, key=lambda one: one.year)]
 
 
 def _affected_years(request: DeskRequest) -> str:

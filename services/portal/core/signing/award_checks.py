@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any, Final
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Obstacle, Question
 from services.reporting.projections.rulebook.issuers import find_issuer
-from thidua.contracts import CONTRACTS
-from thidua.contracts.ballots import AwardDecided
+from thidua.contracts import wire_names
+from thidua.contracts.ballots import AwardDecidedV2
 from thidua.deciding.registry import regulation_in_force
 from thidua.words.codes import Word
 
@@ -37,7 +37,7 @@ def check_awards(
 ) -> Iterator[Finding]:
     """Stop a new award that goes against a recorded rejection. The judge accepts it with a file."""
     for envelope in envelopes:
-        is_award = issubclass(CONTRACTS[envelope["type"]].data, AwardDecided)
+        is_award = envelope["type"] in wire_names(AwardDecidedV2)
         if is_award and not envelope.get("correction"):
             data = envelope["data"]
             yield from _check_award(

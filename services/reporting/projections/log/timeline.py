@@ -287,6 +287,15 @@ def recorded_event_types(read: ReadSnapshot) -> list[str]:
     return [*read.connection.execute(select(known.c.type).where(recorded)).scalars()]
 
 
+def signers_of_recorded_entries(read: ReadSnapshot, types: Iterable[str]) -> list[tuple[int, str]]:
+    """Return the position and the signing key of each recorded entry of these *types*, in log order."""
+    return sorted(
+        (position, kid)
+        for name in types
+        for position, kid in read.values(timeline, "position", "kid", type=name, outcome="recorded")
+    )
+
+
 def count_entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
     """Return the number of entries that were recorded, were refused by a rule, and failed schema validation."""
     # Nearly all entries are recorded, and each is either in the timeline or parked, so count the others and
