@@ -328,7 +328,9 @@ def test_a_departed_nominee_is_in_no_tie(version, is_tie):
 
 def test_a_withdrawn_departure_outdates_the_election_that_it_decided():
     story = closed_without_son_la(12, 5, 1)
-    undone = u.RegistryEventWithdrawn(event=DISSOLVED.word(), item={"unit": "SLA"}, reason="Nhập nhầm")
+    undone = u.RegistryEventWithdrawn(
+        event=DISSOLVED.word(), item={"unit": "SLA"}, reason="Nhập nhầm"
+    )
 
     story.given("2020-11-26 08:00", MINISTRY, undone, subject="BVHTTDL")
     story.due(CYCLE, "2020-11-26 09:00")
