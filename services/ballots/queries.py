@@ -349,6 +349,11 @@ class YearEndState:
         vote = decisions.council.get((unit, title))
         return recorded_rejection(self._context.regulation, title, appraisal, vote)
 
+    def dossier_receipt(self, unit: str) -> date | None:
+        """Return the day on which the authority received the unit's dossier, if it has."""
+        dossier = self._cycle.decisions.dossiers.get(unit)
+        return dossier.received_on if dossier else None
+
     def is_turned_down(self, unit: str, title: str) -> bool:
         """Return whether the authority has refused, revoked or downgraded this award."""
         decisions = self._cycle.decisions

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 from services.portal.core.signing.award_checks import check_awards
 from services.portal.core.signing.class_checks import check_classes
+from services.portal.core.signing.dossier_dates import check_dossier_dates, check_undated_appraisals
 from services.portal.core.signing.election_checks import check_elections, check_kept_grants
 from services.portal.core.signing.empty_acts import check_blank_votes, check_protests
 from services.portal.core.signing.exemption_checks import check_exemptions
@@ -13,6 +14,7 @@ from services.portal.core.signing.findings import Finding, Findings
 from services.portal.core.signing.outdated_closing import check_first_closing
 from services.portal.core.signing.report_checks import check_closing, check_reports
 from services.portal.core.signing.revived_extensions import check_extensions
+from services.portal.core.signing.reward_checks import check_rewards
 from services.portal.core.signing.salary_checks import check_salaries
 from services.portal.core.signing.timing_checks import (
     check_conference_timing,
@@ -43,7 +45,10 @@ _CHECKS: Final[Sequence[Check]] = (
     check_first_closing,
     check_conference_timing,
     check_blank_votes,
+    check_undated_appraisals,
+    check_dossier_dates,
     check_awards,
+    check_rewards,
     check_salaries,
 )
 

@@ -164,6 +164,7 @@ class Row(NamedTuple):
     cells: Sequence[Cell]
     style: Literal["", "section", "total"] = ""
     hint: str = ""
+    skips_fill_down: bool = False
 
 
 class Table(NamedTuple):

@@ -267,10 +267,17 @@ def _title_name(year: YearEditor, code: str) -> str:
 
 def _decision_table(year: YearEditor, decisions: Mapping[tuple[str, str], _Decision]) -> Table:
     t, (*labels, reward), rows = year.t, _labels(year), []
+    state = _state(year)
     for (unit, title), decision in decisions.items():
+        is_rejected = bool(state.rejection(unit, title)) or state.is_turned_down(unit, title)
         amount = Cell(year.formatter.money(decision.amount) if decision.amount else "", "number")
         rows.append(
-            Row(year.formatter.name(unit), [*decision.cells, amount], hint=_title_name(year, title))
+            Row(
+                year.formatter.name(unit),
+                [*decision.cells, amount],
+                hint=_title_name(year, title),
+                skips_fill_down=is_rejected,
+            )
         )
     headings = [
         Heading(t("Đơn vị", "Unit")),

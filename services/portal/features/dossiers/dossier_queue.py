@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.form_validation import build_event
 from services.portal.core.desk.tasks import Task
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.form_parsing import FieldError
+from services.portal.core.forms.record_source import SOURCE_REFERENCE, STATED
 from services.portal.core.signing.suggested_values import confirm_suggestions
 from services.reporting.projections.dossier_queries import dossiers_awaiting_authority
 from services.reporting.projections.rulebook.requirements import missing_required_documents
@@ -16,6 +18,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts._subject import parse_subject
 from thidua.deciding.offers import TEXT, Offer
+from thidua.refusals import Code
 from thidua.text import display_date
 
 if TYPE_CHECKING:
@@ -28,6 +31,12 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
 
 RECEIVED_ON: Final = "received_on"
+_SHARED_FIELDS: Final = (RECEIVED_ON, STATED.name, SOURCE_REFERENCE.name)
+"""The fields that the form has once, for all its dossiers."""
+_NO_REFERENCE: Final = (
+    "Cần ghi số và ngày của văn bản thẩm định (từ 3 đến 300 ký tự).",
+    "Give the number and date of the appraisal's paper (3 to 300 characters).",
+)
 
 
 class WaitingDossier(NamedTuple):
@@ -118,7 +127,7 @@ def add_verdicts(
         key = (dossier.cycle, dossier.unit)
         if not errors.get(key):
             errors[key] = _add_event(plan, request, task, dossier, typed)
-    return [error for found in errors.values() for error in found]
+    return list(dict.fromkeys(error for found in errors.values() for error in found))
 
 
 def dossier_task(request: DeskRequest, cycle: str, data: EventData) -> Task:
@@ -140,7 +149,14 @@ def _dossier_tasks(
         yield dossier_task(request, dossier.cycle, returned)
     elif result not in {"", "received"}:
         appraised = b.DossierAppraised(unit=unit, result="qualified")
-        yield dossier_task(request, dossier.cycle, appraised)
+        task = dossier_task(request, dossier.cycle, appraised)
+        yield replace(task, represented=request.code) if _is_from_paper(request, typed) else task
+
+
+def _is_from_paper(request: DeskRequest, typed: FormInput) -> bool:
+    """Return whether the appraisals have a date of their own, which the log takes only with a source document."""
+    day, reference = ("".join(typed.get(x.name, ())).strip() for x in (STATED, SOURCE_REFERENCE))
+    return bool(reference) or day not in {"", display_date(local_day(request.now))}
 
 
 def _add_event(
@@ -151,17 +167,31 @@ def _add_event(
     typed: FormInput,
 ) -> list[FieldError]:
     def form_field(name: str) -> str:
-        return name if name == RECEIVED_ON else dossier.form_field_name(name.partition("/")[0])
+        return name if name in _SHARED_FIELDS else dossier.form_field_name(name.partition("/")[0])
 
-    built = build_event(task, {name: typed.get(form_field(name), ()) for name in task.offer.asked})
+    names = (*task.offer.asked, STATED.name, SOURCE_REFERENCE.name)
+    built = build_event(task, {name: typed.get(form_field(name), ()) for name in names})
     if built.event is None:
-        return [error._replace(field=form_field(error.field)) for error in built.faults]
+        # The usual message offers a file instead, for which this form has no field.
+        return [
+            FieldError(error.field, *_NO_REFERENCE)
+            if error.field == SOURCE_REFERENCE.name
+            else error._replace(field=form_field(error.field))
+            for error in built.faults
+        ]
     # A dossier can be returned twice for the same reason.
-    refused = plan.add(dossier.cycle, built.event.parse_data(), occasion=str(dossier.last_position))
+    refused = plan.add(
+        dossier.cycle,
+        built.event.parse_data(),
+        attributes=built.event.attributes(),
+        occasion=str(dossier.last_position),
+    )
     if refused is None:
         return []
     problem = request.formatter.explain_refusal(
         {"code": refused.code, "facts": refused.facts}, dossier.cycle
     )
     message = f"{problem['title']}. {problem['detail']}"
-    return [FieldError(dossier.form_field_name("result"), message, message, refused.code)]
+    is_misdated = built.event.stated and refused.code is Code.DATE_INVALID
+    field = STATED.name if is_misdated else dossier.form_field_name("result")
+    return [FieldError(field, message, message, refused.code)]

@@ -84,7 +84,15 @@ from services.portal.features.task_forms.task_context import (
     correction_help_context,
 )
 from thidua.clock import format_instant
-from thidua.contracts.ballots import BallotOpened, VoteCast, VoteCorrected, WrittenOpinionReceived
+from thidua.contracts.ballots import (
+    BallotOpened,
+    CouncilVoted,
+    VoteCast,
+    VoteCorrected,
+    WrittenOpinionReceived,
+)
+from thidua.deciding.registry import regulation_in_force
+from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -389,10 +397,26 @@ class _FormPages(DeskPages):
         return remedy_task or find_response_task(desk_request, name) or desk_request.find_task(name)
 
 
+def _council_size(request: DeskRequest, cycle: str) -> str:
+    """Name the size from which the council's quorum follows. It may still be the suggested one."""
+    frame = request.ledger.frame(cycle)
+    regulation = regulation_in_force(request.ledger.registry(frame.authority), frame)
+    if regulation is None or regulation.council is None:
+        return ""
+    members = regulation.council.members
+    return request.formatter.t(
+        f"Sổ đang ghi Hội đồng có {members} thành viên. Nếu không đúng, hãy sửa “Số thành viên Hội đồng” ở thẻ Quy chế, mục “Quy định khác của cơ quan chủ trì”.",
+        f"The council is recorded with {members} members. If that is wrong, change “Members of the council” under “The authority's other rules” in the rulebook.",
+    )
+
+
 def _describe_refusal(request: DeskRequest, task: Task, refused: Refused) -> dict[str, str]:
     """Return a refusal's explanation, with a link to the entry that must be changed first, if there is one."""
     problem = {"code": refused.code, "facts": refused.facts}
     explanation = request.formatter.explain_refusal(problem, task.offer.subject)
+    if refused.code is Code.NO_QUORUM and isinstance(task.offer.data, CouncilVoted):
+        size = _council_size(request, task.offer.subject)
+        explanation = {**explanation, "detail": f"{explanation['detail']} {size}"}
     if blocking := find_blocking_entry(request, task.offer, refused):
         return {**explanation, "remedy_label": blocking.label, "remedy_url": blocking.url}
     return explanation

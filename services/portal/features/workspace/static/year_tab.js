@@ -71,7 +71,7 @@ function showState(page) {
   // What a new year still lacks is no mistake of a user who has done nothing yet.
   const counted = draft.text !== "{}" || draft.steps.isReviewed ? errors : 0;
   const parts = [
-    files.isSending && t("Đang gửi tệp…", "Sending the file…"),
+    files.isSending && t("Tệp chưa gửi xong…", "A file is not sent yet…"),
     changes > 0 && t(`${changes} thay đổi chưa ký`, `${changes} unsigned change${changes === "1" ? "" : "s"}`),
     draft.unsaved !== null && t("Trình duyệt không lưu được: đừng đóng trang", "The browser cannot save this: keep the page open"),
   ];
@@ -95,7 +95,7 @@ function reserveEdges() {
 /** Offer to copy the first value of a column into its blank cells. */
 function addFillButtons() {
   for (const heading of tables.querySelectorAll("th[data-fills]")) {
-    const controls = () => [...heading.closest("table").tBodies[0].rows].map((row) => controlIn(row.cells[heading.cellIndex])).filter(Boolean);
+    const controls = () => [...heading.closest("table").tBodies[0].querySelectorAll(":scope > tr:not([data-skips-fill])")].map((row) => controlIn(row.cells[heading.cellIndex])).filter(Boolean);
     if (controls().length < 2) continue;
     const button = Object.assign(document.createElement("button"), { type: "button", className: "fill-down", textContent: t("↓ Chép xuống", "↓ Fill down") });
     button.setAttribute("aria-label", `${button.textContent}: ${heading.textContent}`);
@@ -159,7 +159,7 @@ function retractUnread(fresh) {
 }
 
 function showFailure(error) {
-  const kept = t("Những gì đã gõ vẫn được giữ trong trình duyệt này.", "This browser keeps what you typed.");
+  const kept = t("Những gì đã gõ chưa nộp, nhưng vẫn được giữ trong trình duyệt này.", "What you typed is not submitted, but this browser keeps it.");
   tell(state, `${sentences(error)} ${kept}`, true);
   linkRefusal(state, error);
   if (error instanceof Unanswered) timer = setTimeout(refresh, RETRY_MS);

@@ -1,0 +1,95 @@
+"""The checks of the order of a dossier's receipt, its appraisal, the council's vote and the decision."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING, Any, Final
+
+from services.ballots import queries as ballots
+from services.portal.core.signing.findings import Question
+from thidua.clock import local_day
+from thidua.contracts import ballots as b
+from thidua.contracts import wire_names
+from thidua.text import display_date
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+
+_RECEIPT: Final = Word("ngày nhận hồ sơ", "the dossier's receipt")
+_APPRAISAL: Final = Word("ngày thẩm định", "the appraisal")
+_VOTE: Final = Word("ngày Hội đồng bỏ phiếu", "the council's vote")
+_DECISION: Final = Word("ngày quyết định", "the decision")
+
+
+def check_dossier_dates(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask about steps that are dated before those on which they rest. The judge accepts any order."""
+    t = request.formatter.t
+    names: dict[tuple[Word, date, Word, date], list[str]] = {}
+    for envelope in envelopes:
+        for step, day, unit in _dated_steps(envelope):
+            basis = _days_of_dossier(request, after, envelope["subject"], unit)
+            later = [(since, word) for word, since in basis.items() if word != step and day < since]
+            if later:
+                since, word = max(later, key=lambda one: one[0])
+                names.setdefault((step, day, word, since), []).append(request.formatter.name(unit))
+    for (step, day, word, since), units in names.items():
+        early, late = display_date(day), display_date(since)
+        text = t(
+            f"{step.vi} ({early}) lại trước {word.vi} ({late}). Nếu ngày đã ghi vào sổ bị sai, hãy vào “Sửa sai sót” để đính chính ngày nhận, hoặc rút lại kết quả thẩm định rồi ghi lại với đúng ngày.",
+            f"{step.en} ({early}) is dated before {word.en} ({late}). If a recorded date is wrong, correct the receipt, or withdraw the appraisal and enter it again with its date.",
+        )
+        answer = t("Các ngày này đều đúng", "These dates are right")
+        yield Question(f"{', '.join(dict.fromkeys(units))}: {text}", answer)
+
+
+def check_undated_appraisals(
+    request: DeskRequest, after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask before an appraisal gets today's date, if its dossier's earlier receipt was also entered only today."""
+    t, today = request.formatter.t, local_day(request.now)
+    for envelope in envelopes:
+        is_appraisal = envelope["type"] == b.DossierAppraised.TYPE
+        if not is_appraisal or envelope.get("stated") or envelope.get("correction"):
+            continue
+        cycle, unit = envelope["subject"], envelope["data"]["unit"]
+        received_on = _days_of_dossier(request, after, cycle, unit).get(_RECEIPT, today)
+        if received_on < today == _day_of_step(after, cycle, b.DossierReceived, unit):
+            text = t(
+                f"Kết quả thẩm định sẽ mang ngày hôm nay ({display_date(today)}). Nếu đã thẩm định trước đó, hãy quay lại và ghi ngày thẩm định.",
+                f"The appraisal will be dated today ({display_date(today)}). If it took place earlier, go back and enter its date.",
+            )
+            yield Question(text, t("Thẩm định hôm nay", "It was appraised today"))
+
+
+def _dated_steps(envelope: Mapping[str, Any]) -> Iterator[tuple[Word, date, str]]:
+    """Yield the step, its date and the unit, for each dossier on which the event rests."""
+    kind, data = envelope["type"], envelope["data"]
+    if kind in wire_names(b.AwardDecidedV2):
+        yield _DECISION, date.fromisoformat(data["decided_on"]), data["unit"]
+    elif kind == b.CouncilVoted.TYPE:
+        yield from ((_VOTE, date.fromisoformat(data["held_on"]), unit) for unit in data["votes"])
+    elif kind == b.DossierAppraised.TYPE and envelope.get("stated"):
+        yield _APPRAISAL, date.fromisoformat(envelope["stated"]), data["unit"]
+
+
+def _days_of_dossier(
+    request: DeskRequest, ledger: Ledger, cycle: str, unit: str
+) -> dict[Word, date]:
+    days = {
+        _RECEIPT: ballots.YearEndState(ledger.ballots, cycle, request.now).dossier_receipt(unit),
+        _APPRAISAL: _day_of_step(ledger, cycle, b.DossierAppraised, unit),
+    }
+    return {word: day for word, day in days.items() if day}
+
+
+def _day_of_step(
+    ledger: Ledger, cycle: str, kind: type[b.DossierReceived | b.DossierAppraised], unit: str
+) -> date | None:
+    step = ledger.steps(cycle, kind).get((kind.word(), (("unit", unit),)))
+    return step.day if step else None

@@ -1,0 +1,51 @@
+"""The check for awards that carry no money because their title has no reward multiple."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from services.portal.core.desk.request_context import ROOT
+from services.portal.core.rendering.fragments import element, join
+from services.portal.core.signing.findings import Question
+from thidua.contracts import wire_names
+from thidua.contracts.ballots import AwardDecidedV2, AwardDowngraded
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from services.portal.core.desk.request_context import DeskRequest
+    from services.portal.core.ledger.ledger import Ledger
+
+_TITLE_FIELDS: Final = dict.fromkeys(wire_names(AwardDecidedV2), "award") | {
+    AwardDowngraded.TYPE: "to"
+}
+"""The field that names the conferred title, by event type."""
+
+
+def check_rewards(
+    request: DeskRequest, _after: Ledger, envelopes: Sequence[Mapping[str, Any]]
+) -> Iterator[Question]:
+    """Ask about each title that is conferred without money. The log holds a blank multiple as zero."""
+    for envelope in envelopes:
+        field = _TITLE_FIELDS.get(envelope["type"])
+        if field and envelope["data"]["reward"] == 0:
+            yield _ask_about_title(request, envelope["subject"], envelope["data"][field])
+
+
+def _ask_about_title(request: DeskRequest, cycle: str, code: str) -> Question:
+    formatter = request.formatter.for_cycle(cycle)
+    t, title = formatter.t, formatter.title_or_office_name(code)
+    text = t(
+        f"{title}: tiền thưởng là 0 đồng, vì chưa có hệ số tiền thưởng. Nếu có tiền thưởng, trước khi ký hãy ",
+        f"{title}: the reward is 0 đồng, because the title has no reward multiple. If it carries money, first ",
+    )
+    link = element(
+        "a",
+        t(
+            "ghi “Hệ số tiền thưởng” ở thẻ Quy chế, bảng Danh hiệu",
+            "enter its “Reward multiple” in the rulebook's table of titles",
+        ),
+        href=f"{formatter.root}{ROOT}/{request.code}/nam/{cycle}/quy-che",
+    )
+    answer = t(f"{title} không kèm tiền thưởng", f"{title} carries no money")
+    return Question(join(text, link, "."), answer)
