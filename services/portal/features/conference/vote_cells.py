@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, get_args
+from typing import TYPE_CHECKING, Any, Final, get_args
 
+from services.portal.core.signing import findings
 from services.portal.core.workspace.cells import Cell
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact, Fault
@@ -22,6 +23,11 @@ if TYPE_CHECKING:
     from services.portal.features.conference.session import Session
     from thidua.contracts import EventData
     from thidua.contracts.rulebook import Question
+
+SWITCH_TO_VOTE: Final = Word(
+    "Nếu có bỏ phiếu: ở thẻ Quy chế, mục “Cách tổ chức”, bỏ dấu “thống nhất, không bỏ phiếu” của danh hiệu này, rồi ghi số phiếu ở thẻ Hội nghị.",
+    "If there was a vote, clear this title's “agreed without a vote” under “Organisation” in the rulebook, and then enter the votes.",
+)
 
 
 def question_title(year: YearEditor, about: str, for_year: int | None = None) -> str:
@@ -409,6 +415,18 @@ class Consent:
         is_edited = is_edited or self._is_half_replaced(year)
         self._kept = [x for x in self.agreements if not is_edited or _result_lock(year, session, x)]
         self.is_changed = len(self._kept) < len(self.agreements)
+
+    def questions(self, year: YearEditor) -> Iterator[findings.Question]:
+        """Ask before a first agreement is recorded. The minutes deny a vote, which only a template may have suggested."""
+        if not self.agreements and any(cell.value for cell in self.cells.values()):
+            text = year.t(
+                f"{self.title}: biên bản sẽ ghi là hội nghị thống nhất, không bỏ phiếu.",
+                f"{self.title}: the minutes will say that the conference agreed without a vote.",
+            )
+            answer = year.t(
+                f"Hội nghị không bỏ phiếu về {self.title}", f"No vote was held on {self.title}"
+            )
+            yield findings.Question(f"{text} {year.t(*SWITCH_TO_VOTE[:2])}", answer)
 
     def _is_half_replaced(self, year: YearEditor) -> bool:
         """Return whether an interrupted batch has annulled the latest agreement, and not yet entered the new list."""

@@ -105,7 +105,10 @@ class Votes:
             name = session.state(year).unused_name("thong-nhat")
             facts = self._after_approval(year, partial(consent.facts, name))
             yield Part(
-                f"consent {consent.about}", facts, partial(consent_tables, year, session, consent)
+                f"consent {consent.about}",
+                facts,
+                partial(consent_tables, year, session, consent),
+                partial(consent.questions, year),
             )
         for held in (x for x in self._held if x.question.about in _OFFICES):
             yield from self._question_parts(year, held)

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, number_cell
+from services.portal.features.conference.vote_cells import SWITCH_TO_VOTE
 from services.portal.features.rulebook.rulebook_summary import describe_threshold
 from thidua.refusals import Code
 
@@ -155,4 +156,5 @@ def consent_tables(year: YearEditor, session: Session, consent: Consent) -> list
         for unit, cell in consent.cells.items()
     ]
     labels = t("Đơn vị", "Unit"), t("Thống nhất đề nghị", "Agreed"), t("Ghi chú", "Note")
-    return [Table(consent.title, rows, [[*map(Heading, labels)]])]
+    note = "" if consent.agreements else t(*SWITCH_TO_VOTE[:2])
+    return [Table(consent.title, rows, [[*map(Heading, labels)]], note)]

@@ -12,6 +12,7 @@ from services.portal.features.year.step_tasks import STEP_EVENTS, task_for_step
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.milestones import list_milestones
+from services.reporting.unused_steps import unused_steps
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.units import CycleClosed
 
@@ -47,6 +48,7 @@ def unfinished_work(desk_request: DeskRequest, cycle: str) -> dict[str, list[str
     subject = parse_subject(cycle)
     progress, word = read_progress_board(desk_request.read, cycle), desk_request.formatter.label
     reached = {item.milestone for item in list_milestones(desk_request.read, cycle)}
+    unused = unused_steps(desk_request.read, progress)
     work = {
         subject.authority: [
             word("milestone", name) for name in ("award", "notified") if name not in reached
@@ -64,17 +66,25 @@ def unfinished_work(desk_request: DeskRequest, cycle: str) -> dict[str, list[str
             only=lambda offer: offer.is_required or offer.data.word() in STEP_EVENTS,
         )
         of_year = [item for item in available if item.offer.subject == cycle]
+        cells = [cell for row in progress.rows if row.unit == code for cell in row.cells]
+        # The rules go on offering a step that the progress board no longer asks for.
+        needless = [
+            task_for_step(of_year, code, cell)
+            for cell in cells
+            if cell.state == "not-needed" or cell.step in unused
+        ]
         titles = [
             task_title(item, desk_request.display_names(item))
             for item in of_year
-            if item.offer.is_required and item.event_name != CycleClosed.word()
+            if item.offer.is_required
+            and item.event_name != CycleClosed.word()
+            and item not in needless
         ]
         titles += (
             word("step", cell.step)
-            for row in progress.rows
-            if row.unit == code
-            for cell in row.cells
+            for cell in cells
             if cell.state in OUTSTANDING
+            and cell.step not in unused
             and task_for_step(of_year, code, cell) is None
             and (cell.step != "dossier" or cell.due)
         )

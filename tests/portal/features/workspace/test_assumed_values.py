@@ -5,7 +5,7 @@ from lxml import html
 
 from tests.portal.features.conference import hall
 from tests.portal.features.workspace.office import RANKED, day, new_cluster, scores
-from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
+from tests.portal.features.workspace.year_end import DECIDED, FILE, MET, YEAR
 from tests.portal.following.clerk import words
 
 pytestmark = pytest.mark.slow
@@ -89,3 +89,21 @@ async def test_the_screen_asks_for_the_place_the_roll_and_the_returned_slips(tmp
     assert (await hall.plan(chair, count | {"returned": ""}, "co-bo&cach=giay"))[
         "field"
     ] == "returned"
+
+
+async def test_an_agreement_without_a_vote_is_confirmed_once(office):
+    await office.sign(YEAR | {"khong-bo-phieu/bang-khen-bo": "yes"})
+    agreed = MET | {"thong-nhat/bang-khen-bo/BB": "yes"}
+    assert "Hội nghị không bỏ phiếu về" in " ".join(await ticks(office, agreed))
+    assert "Nếu có bỏ phiếu" in await office.tab("hoi-nghi", MET)
+    await office.sign(agreed)
+    added = {"thong-nhat/bang-khen-bo/AA": "yes"}
+    assert "không bỏ phiếu" not in " ".join(await ticks(office, added))
+
+
+async def test_closing_names_no_step_that_a_unit_need_not_do(office):
+    await office.sign(YEAR | DECIDED)
+    review = await office.post("", {"nam/ket-thuc": "yes"})
+    [work] = html.fromstring(review.text).xpath("//div[label/input[@data-question]][.//li]")
+    assert "Quyết định khen thưởng" in words(work)
+    assert "Đăng ký" not in words(work)
