@@ -57,10 +57,10 @@ export async function hashOf(bytes) {
  * Upload a file of `unit` for the cycle `subject`, wait until it is logged, and return `{ sha256, bytes, name }`.
  *
  * The store receives a neutral file name; the original is only returned in `name`. `progress` is called with the number of
- * bytes received. A file that is already stored is not sent again. Throws Refused, or Unanswered if the user should choose
- * the file again.
+ * bytes received whenever that grows, and `retrying` at each failure after which the upload tries again. A file that is
+ * already stored is not sent again. Throws Refused, or Unanswered if the user should choose the file again.
  */
-export async function storeFile({ door, origin, unit, subject }, file, signer, progress = () => {}) {
+export async function storeFile({ door, origin, unit, subject }, file, signer, progress = () => {}, retrying = () => {}) {
   const content = await file.arrayBuffer();
   const hash = await hashOf(content);
   const size = content.byteLength;
@@ -71,16 +71,18 @@ export async function storeFile({ door, origin, unit, subject }, file, signer, p
     requestWithRetries(door, method, path, clock, body, async (exp) => {
       const { token } = await signDocument(signer, "thidua-upload+jws", { aud: origin, unit, subject, hash, size, name, exp });
       return { ...TUS, ...headers, "thidua-authorization": `Thidua ${token}` };
-    });
+    }, retrying);
   const place = (await ask("POST", UPLOADS, { "upload-length": `${size}` })).headers.get("location");
   let have = -1;
   let moved = Date.now();
   while (have < size) {
     const now = Number((await ask("HEAD", place)).headers.get("upload-offset"));
-    if (now > have) moved = Date.now();
+    if (now > have) {
+      moved = Date.now();
+      progress(now, size);
+    }
     if (Date.now() - moved > STALL_TIMEOUT_MS) throw new Unanswered(UPLOAD_STALLED);
     have = now;
-    progress(have, size);
     if (have >= size) break;
     const headers = { "content-type": "application/offset+octet-stream", "upload-offset": `${have}` };
     await ask("PATCH", place, headers, content.slice(have, have + CHUNK_BYTES));
@@ -159,7 +161,7 @@ const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
  *
  * Transient errors are retried. If this machine's clock is wrong, the door's time is used.
  */
-async function requestWithRetries(door, method, path, clock, body, headers) {
+async function requestWithRetries(door, method, path, clock, body, headers, retrying = () => {}) {
   const until = Date.now() + STALL_TIMEOUT_MS;
   for (;;) {
     let answer = null;
@@ -178,6 +180,7 @@ async function requestWithRetries(door, method, path, clock, body, headers) {
     const problem = passes ? null : await answer.json().catch(() => (isDroppedConnection(answer.status) ? null : UPLOAD_STALLED));
     // The chunk did not arrive intact, so the caller queries the offset again.
     if (method === "PATCH" && problem === null) {
+      retrying();
       await pause(1000);
       return answer;
     }
@@ -188,6 +191,7 @@ async function requestWithRetries(door, method, path, clock, body, headers) {
     } else if (Date.now() > until) {
       throw new Unanswered(UPLOAD_STALLED);
     } else {
+      retrying();
       await pause(1000);
     }
   }

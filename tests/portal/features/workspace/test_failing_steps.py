@@ -217,6 +217,40 @@ def test_results_without_the_report_leave_it_owed_in_the_review_and_on_the_recei
     assert recorded(member, p.TargetResultReportedV2)
 
 
+def test_an_unsent_draft_never_looks_done(page, offices):
+    _, member = offices
+    name, cells, _ = TASKS[u.ScoreSheetSubmittedV3]
+    state = page.locator("#draft-state")
+    open_page(page, member, name)
+    fill_in(page, cells)
+    page.route("**/CC/nam/**/ky", lambda route: route.abort(), times=1)
+    page.locator("#sign").click()
+    expect(state).to_contain_text("Chưa ký, chưa gửi gì. Mất kết nối")
+
+    fail_the_sign_in(page, None)
+    sign_in(page)
+    expect(state).to_contain_text("Chưa ký, chưa gửi gì. Đăng nhập xong, hãy bấm lại")
+
+    page.goto(member.desk.url("/ban-lam-viec/CC"))
+    expect(page.locator("#browser-drafts summary")).to_contain_text("Chưa nộp")
+    expect(page.locator("#browser-drafts li")).to_be_visible()
+    expect(page.get_by_text("không có việc nào phải làm")).to_be_hidden()
+
+
+def test_a_failing_upload_says_so_while_it_is_retried(page, offices):
+    _, member = offices
+    name, _, file_key = TASKS[u.ReportSubmittedV3]
+    FileStore(page)
+    page.route("**/v1/evidence/uploads", lambda route: route.abort())
+    open_page(page, member, name)
+    choose_file(page, file_key)
+    expect(cell(page, file_key)).to_contain_text("chưa gửi được. Trang đang tự thử lại")
+
+    page.unroute("**/v1/evidence/uploads")
+
+    expect(page.locator("#planned")).to_contain_text("bao-cao.pdf")
+
+
 def test_an_empty_file_is_named_as_such_and_can_be_removed(page, offices):
     _, member = offices
     name, cells, file_key = TASKS[u.ReportSubmittedV3]

@@ -44,6 +44,8 @@ function showList() {
   section.querySelector("ul").replaceChildren(...forms.map(listItem));
   section.querySelector("summary span").textContent = forms.length;
   section.hidden = forms.length === 0;
+  // The server cannot know of these drafts.
+  document.getElementById("nothing-to-do")?.toggleAttribute("hidden", forms.length > 0);
 }
 
 if (closedForm && draftOf(closedForm) !== null) openDraft(closedForm);

@@ -3,7 +3,7 @@
 import { draftOf, formsWithDraft } from "./drafts.js";
 import { askKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
-import { linkRefusal } from "./problems.js";
+import { UPLOAD_RETRYING, linkRefusal } from "./problems.js";
 import { deleteFile, storeFile } from "./uploading.js";
 
 const english = document.documentElement.lang === "en";
@@ -126,6 +126,8 @@ async function uploadSelected(form, container, input) {
     try {
       const stored = await storeFile({ door: "", origin, unit: source.split("/")[2], subject }, file, signer, (have) => {
         item.textContent = `${file.name}: ${sending} ${Math.round((100 * have) / file.size)} %`;
+      }, () => {
+        item.textContent = `${file.name}: ${UPLOAD_RETRYING}`;
       });
       item.replaceWith(storedItem(container, container.dataset.name, JSON.stringify(stored), form.dataset));
     } catch (error) {

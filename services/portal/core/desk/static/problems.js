@@ -11,6 +11,9 @@ export function sentences(error) {
   return said.map((one) => (/[.!?]$/.test(one) ? one : `${one}.`)).join(" ");
 }
 
+/** What follows a file's name while its upload fails. */
+export const UPLOAD_RETRYING = english ? "not sent. This page is trying again; keep it open." : "chưa gửi được. Trang đang tự thử lại; xin đừng đóng trang.";
+
 /** Add a link to the refusal's page after the message in `node`, if `error` is a refusal of the catalogue. */
 export function linkRefusal(node, { problem }) {
   if (!problem?.type?.startsWith("/v1/refusals/")) return;

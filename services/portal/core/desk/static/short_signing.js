@@ -2,12 +2,19 @@
 
 import { BatchSender } from "./batch_sending.js";
 import { draftOf } from "./drafts.js";
+import { Unanswered } from "./faults.js";
 import { askKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { linkRefusal, sentences } from "./problems.js";
 
 const receipt = document.getElementById("receipt");
 const { origin, root, code, submissions, entry, signing } = receipt.dataset;
+const english = document.documentElement.lang === "en";
+const NOT_SENT = english ? "Nothing is signed or sent yet." : "Chưa ký, chưa gửi gì.";
+const AFTER_SIGN_IN = english ? "Once signed in, press the button again." : "Đăng nhập xong, hãy bấm lại nút ký.";
+const AFTER_FAILURE = english ? "Press the button again later." : "Hãy bấm lại nút ký sau.";
+/** Whether this page has begun to send. From then on, only the sender knows what has left. */
+let hasSent = false;
 const warnOfLeaving = (event) => event.preventDefault();
 
 function showReceipt(positions, items) {
@@ -22,13 +29,16 @@ function showReceipt(positions, items) {
   receipt.focus();
 }
 
-async function sign({ draft, plan, review, finish, items = [] }, status) {
-  const key = await openStoredKey(root);
-  if (!key?.source.endsWith(`/${code}`)) return askKey();
+function showUnsigned(status, reason) {
+  Object.assign(status, { textContent: hasSent ? reason : `${NOT_SENT} ${reason}`, className: "fault" });
+}
+
+async function sign({ draft, plan, review, finish, items = [] }, key, status) {
   // Handing a draft over, and signing one that was, belong to the review.
   const events = key.use === "prepare" || draftOf(draft)?.handed !== undefined ? null : await plan();
   if (events === null) return review();
   addEventListener("beforeunload", warnOfLeaving);
+  hasSent = true;
   const sender = new BatchSender(origin, events);
   await sender.send(key, (problem) => {
     status.textContent = problem ? sentences({ problem }) : signing;
@@ -48,10 +58,16 @@ async function sign({ draft, plan, review, finish, items = [] }, status) {
 export async function signAtOnce({ status, ...page }) {
   Object.assign(status, { textContent: signing, className: "" });
   try {
-    await sign(page, status);
-    status.textContent = "";
+    const key = await openStoredKey(root);
+    if (key?.source.endsWith(`/${code}`)) {
+      await sign(page, key, status);
+      status.textContent = "";
+    } else {
+      showUnsigned(status, AFTER_SIGN_IN);
+      askKey();
+    }
   } catch (error) {
-    Object.assign(status, { textContent: sentences(error), className: "fault" });
+    showUnsigned(status, error instanceof Unanswered && !hasSent ? `${sentences(error)} ${AFTER_FAILURE}` : sentences(error));
     linkRefusal(status, error);
   }
   removeEventListener("beforeunload", warnOfLeaving);

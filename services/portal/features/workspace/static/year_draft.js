@@ -167,11 +167,11 @@ export class YearDraft {
   }
 
   /** Store a file and return the text of its cell, or null if no key of this office is open. */
-  async store(file) {
+  async store(file, progress, retrying) {
     const { origin, root, code, cycle } = this.year;
     const signer = await openStoredKey(root);
     if (!signer?.source.endsWith(`/${code}`)) return null;
-    const { sha256, bytes } = await storeFile({ door: "", origin, unit: code, subject: cycle }, file, signer);
+    const { sha256, bytes } = await storeFile({ door: "", origin, unit: code, subject: cycle }, file, signer, progress, retrying);
     sessionStorage.setItem(fileNameKey(sha256), file.name);
     // A file's own name may identify a person, and the log is permanent.
     const name = `${sha256.slice(0, 8)}.${file.name.split(".").pop().toLowerCase()}`;

@@ -6,7 +6,7 @@
 
 import { Unanswered } from "./faults.js";
 import { askKey } from "./key_state.js";
-import { linkRefusal, sentences } from "./problems.js";
+import { UPLOAD_RETRYING, linkRefusal, sentences } from "./problems.js";
 import { showChosenNames, t } from "./year_draft.js";
 
 /** Any text that is no stored file's description. */
@@ -22,7 +22,7 @@ export class FileCells {
   /** `changed` is called when the draft has changed, and `place` names the page in the draft's history. */
   constructor(tables, draft, place, changed) {
     Object.assign(this, { tables, draft, place, changed });
-    /** By cell, the file that this page has yet to store, as `{ file, recorded, visit, isSending, error }`. */
+    /** By cell, the file that this page has yet to store, as `{ file, recorded, visit, isSending, isRetrying, error }`. */
     this.chosen = new Map();
     addEventListener("thidua-signed-in", () => {
       for (const [key, { isSending, error }] of this.chosen) {
@@ -47,12 +47,17 @@ export class FileCells {
   }
 
   async send(key) {
-    const choice = Object.assign(this.chosen.get(key), { isSending: true, error: undefined });
+    const choice = Object.assign(this.chosen.get(key), { isSending: true, isRetrying: false, error: undefined });
+    const showRetrying = (isRetrying) => () => {
+      if (choice.isRetrying === isRetrying) return;
+      choice.isRetrying = isRetrying;
+      this.show();
+    };
     this.changed();
     this.show();
     let stored = null;
     try {
-      stored = await this.draft.store(choice.file);
+      stored = await this.draft.store(choice.file, showRetrying(false), showRetrying(true));
       if (stored === null) askKey();
     } catch (error) {
       if (error.problem === undefined) throw error;
@@ -104,11 +109,14 @@ export class FileCells {
   showUnsent(key, notes, buttons) {
     const choice = this.chosen.get(key);
     if (choice === undefined) return;
-    const { file, isSending, error } = choice;
-    const note = Object.assign(document.createElement("small"), { className: isSending ? "" : "fault" });
-    note.setAttribute("role", isSending ? "status" : "alert");
-    if (isSending) {
+    const { file, isSending, isRetrying, error } = choice;
+    const isMoving = isSending && !isRetrying;
+    const note = Object.assign(document.createElement("small"), { className: isMoving ? "" : "fault" });
+    note.setAttribute("role", isMoving ? "status" : "alert");
+    if (isMoving) {
       note.textContent = `${file.name}: ${t("đang gửi tệp…", "sending the file…")}`;
+    } else if (isSending) {
+      note.textContent = `${file.name}: ${UPLOAD_RETRYING}`;
     } else if (error === undefined) {
       note.textContent = `${file.name}: ${t("chưa gửi. Đăng nhập xong, tệp tự được gửi.", "not sent. It is sent once you sign in.")}`;
       buttons.append(button(t("Đăng nhập", "Sign in"), askKey), " ");
