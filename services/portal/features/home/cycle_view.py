@@ -21,7 +21,11 @@ from services.portal.features.scoring.closing_preview import (
     preview_scoring_closure,
 )
 from services.portal.features.scoring.protests import contestable_scores, protest_tasks
-from services.portal.features.year.step_tasks import task_for_step, with_due_steps_required
+from services.portal.features.year.step_tasks import (
+    STEP_OF_EVENT,
+    task_for_step,
+    with_due_steps_required,
+)
 from services.reporting.progress import OUTSTANDING, REMINDER_PERIOD
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.officers.leadership import acting_officers
@@ -47,7 +51,6 @@ from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts import ballots as b
-from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Role
@@ -85,14 +88,6 @@ _TOPICS_OF_TAB: Final = {
     "/van-ban": ("evidence",),
 }
 """The topics of event types whose tasks are listed under each tab's name. Other topics go under Progress."""
-_STEP_OF_EVENT: Final = {
-    u.ParticipationRegistered.word(): "registration",
-    p.PledgeDraftedV3.word(): "pledge",
-    p.PledgeOpened.word(): "pledge",
-    p.PledgeSigned.word(): "pledge",
-    u.CrossCheckPlanned.word(): "cross-check",
-}
-"""The step that each of these tasks begins. None of them matters once the year is ranked."""
 _SCORED_STEPS: Final = ("half-year-report", "report", "self-score")
 """The steps that are refused while scoring is closed, so that a reminder would be in vain."""
 _HALL_EVENTS: Final = (
@@ -185,7 +180,7 @@ class CycleView:
     def _idle_steps(self) -> frozenset[str]:
         """The steps that nobody is asked to do: those that are unused or can no longer matter."""
         if self.is_ranked:
-            return self.unused_steps.union(_STEP_OF_EVENT.values(), _SCORED_STEPS)
+            return self.unused_steps.union(STEP_OF_EVENT.values(), _SCORED_STEPS)
         if cycle_regulation(self.request.read, self.cycle) is None:
             # A registration names the regulation's titles.
             return self.unused_steps | {"registration"}
@@ -373,7 +368,7 @@ class CycleView:
         if row and isinstance(task.offer.data, u.PeriodReportedV2):
             period = task.offer.data.period
             return any(cell.period == period and cell.state == "not-needed" for cell in row.periods)
-        return _STEP_OF_EVENT.get(task.event_name) in self._idle_steps or chore_of(task) in chores
+        return STEP_OF_EVENT.get(task.event_name) in self._idle_steps or chore_of(task) in chores
 
     @property
     def required_tasks(self) -> list[Task]:

@@ -29,6 +29,14 @@ _EVENT_BY_STEP: Final = {
 """The event type that completes each step, and the kind of report if it is one."""
 STEP_EVENTS: Final = frozenset(event for event, _ in _EVENT_BY_STEP.values())
 """The short names of the event types that complete a step."""
+STEP_OF_EVENT: Final = {
+    u.ParticipationRegistered.word(): "registration",
+    p.PledgeDraftedV3.word(): "pledge",
+    p.PledgeOpened.word(): "pledge",
+    p.PledgeSigned.word(): "pledge",
+    u.CrossCheckPlanned.word(): "cross-check",
+}
+"""The step that each of these tasks begins. None of them matters once the year is ranked."""
 
 
 def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | None:

@@ -8,7 +8,7 @@ from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Question
-from services.portal.features.year.step_tasks import STEP_EVENTS, task_for_step
+from services.portal.features.year.step_tasks import STEP_EVENTS, STEP_OF_EVENT, task_for_step
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.milestones import list_milestones
@@ -79,6 +79,7 @@ def unfinished_work(desk_request: DeskRequest, cycle: str) -> dict[str, list[str
             if item.offer.is_required
             and item.event_name != CycleClosed.word()
             and item not in needless
+            and STEP_OF_EVENT.get(item.event_name) not in unused
         ]
         titles += (
             word("step", cell.step)

@@ -107,3 +107,4 @@ async def test_closing_names_no_step_that_a_unit_need_not_do(office):
     [work] = html.fromstring(review.text).xpath("//div[label/input[@data-question]][.//li]")
     assert "Quyết định khen thưởng" in words(work)
     assert "Đăng ký" not in words(work)
+    assert "giao ước" not in words(work)
