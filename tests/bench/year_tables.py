@@ -28,7 +28,7 @@ async def _review_seconds(folder: Path, count: int) -> list[float]:
     office = new_cluster(folder, units)
     table = LARGE_TABLE
     await office.sign(SET_UP | {"quy-che/bang-diem": table})
-    draft = large_grid(units) | large_grid(units, "tu-cham") | {"diem/ngay-chot": day("20/11")}
+    draft = large_grid(units) | large_grid(units, "tu-cham") | {"diem/ngay-chot": day("14/11")}
     seconds = []
     # The first request compiles the templates and is not measured.
     for _ in range(_RUNS + 1):

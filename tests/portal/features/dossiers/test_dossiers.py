@@ -11,6 +11,7 @@ from playwright.sync_api import expect
 from tests.portal.support.clicking import click_on
 from tests.portal.support.html import Page as Html
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.portal.support.review_questions import confirm_all
 from tests.shared.browser.actions import follow
 from thidua.contracts import ballots as b
 
@@ -37,6 +38,7 @@ def card(page: Page, unit: str) -> Locator:
 def signs(page: Page) -> None:
     click_on(page, "Kiểm tra và xem lại")
     expect(page.locator("#sign")).to_be_enabled()
+    confirm_all(page)
     page.locator("#sign").click()
     expect(page.locator("#outcome")).to_contain_text("Đã ghi")
 

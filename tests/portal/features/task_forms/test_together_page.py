@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 
 from tests.portal.features.task_forms.award_decision import ALL, DECIDED, decides
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.portal.support.review_questions import confirm_all
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -25,6 +26,7 @@ def test_all_awards_are_signed_after_one_review(page: Page, tmp_path: Path) -> N
         page.keyboard.press("Enter")
         expect(page.locator("#sign")).to_be_enabled()
         assert "47" not in page.locator("#outcome").inner_text()
+        confirm_all(page)
         page.locator("#sign").click()
         expect(page.locator("#outcome")).to_contain_text("tất cả")
         expect(page.locator("#review tbody tr")).to_have_count(7)

@@ -21,7 +21,7 @@ def test_printed_scores_have_every_unit_beside_the_criteria(page, tmp_path, coun
     units = ["AA", "BB", *(f"U{number:02}" for number in range(count - 2))]
     rows = dict.fromkeys(units, ("55,5", 30))
     office = new_cluster(tmp_path, units)
-    closed = {"diem/ngay-chot": day("20/11")}
+    closed = {"diem/ngay-chot": day("14/11")}
     finish(office.sign(SET_UP | closed | scores("tu-cham", **rows) | scores(**rows)))
     page.set_viewport_size({"width": LANDSCAPE_PIXELS, "height": 700})
     with office.desk as desk:
