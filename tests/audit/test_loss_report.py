@@ -283,3 +283,24 @@ def test_the_replays_own_failure_is_named_with_its_place(year, tmp_path, monkeyp
     assert "the verifier's own replay failed" in loss["en"]
     assert loss["failure"]["position"] == len(operator.raw)
     assert loss["failure"]["place"].startswith("tests/audit/test_loss_report.py:")
+
+
+def test_a_resent_report_that_a_newer_one_has_overtaken_is_explained(year, tmp_path):
+    operator = before(year, "10-30 02:00")
+    key, fields = new_key("CBG/2")
+    data = {"kid": "CBG/2", "owner": "/units/CBG", **fields}
+    registration = operator.publisher("CBG").sign(
+        "thidua.units.key-registered.v2", AUTHORITY, data, time=at("10-30 03:00")
+    )
+    operator.record(registration, at("10-30 03:00"))
+    report = {"unit": "CBG", "kind": "yearly", "summary": "Bản đầu"}
+    older = publish(operator, "CBG", "units.report-submitted.v1", report, "10-30 04:00")
+    restore_to_before(operator, older, "10-30 07:00")
+    newer = Publisher(ORIGIN, "/units/CBG", "CBG/2", key).sign(
+        "thidua.units.report-submitted.v1", CYCLE, report, time=at("10-30 08:00")
+    )
+    resend(operator, [newer, older], "10-30 09:00")
+
+    [item] = Audit(operator, tmp_path).items("overtaken")
+
+    assert re.search("Cao Bằng: Refused when resent.* 30/10/2020.* signed later", item)

@@ -30,6 +30,7 @@ from thidua.deciding import (
     check_required_role,
     with_officer_names,
 )
+from thidua.deciding._late_deliveries import unless_overtaken
 from thidua.deciding._publisher_checks import check_cycle_open, check_own_unit, check_publisher
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding._topic import actions_of_topics
@@ -69,6 +70,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         or check_own_unit(event)
         or _decide_by_topic(event, Context(cycle, view, rx), roles)
     )
+    judgement = unless_overtaken(judgement, event, cycle.frame.recording.steps, version)
     return with_officer_names(judgement, registry, cycle.frame, before, day, version)
 
 

@@ -27,6 +27,7 @@ from services.units.domain.state import (
 from thidua.contracts import Event
 from thidua.contracts import units as u
 from thidua.deciding import Judge, Judgement, Recorded, Refused, View, with_officer_names
+from thidua.deciding._late_deliveries import unless_overtaken
 from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding._rule_versions import AMENDMENT_KEEPS_PUBLISHED_RANKINGS_SINCE
 from thidua.deciding.corrections import check_correction_allowed
@@ -55,7 +56,9 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         marks = recheck.rechecks_of_closed_years(context, copies)
         return Recorded((*decision.follows, *copies, *marks))
     year_context = cycle_context(event, view, rx)
+    steps = year_context.frame.recording.steps
     judgement = _decide_cycle_event(data, year_context)
+    judgement = unless_overtaken(judgement, event, steps, view.version)
     if isinstance(judgement, Recorded):
         return judgement
     return with_officer_names(

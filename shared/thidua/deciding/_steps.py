@@ -7,7 +7,7 @@ The state is kept under every judge version, because version 4 can be activated 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import date
+from datetime import date, datetime
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.contracts import ballots as b
@@ -43,17 +43,30 @@ _LAPSES_WITH: Final = {"points-adjusted": "bonus-approved"}
 """The step with the same key that goes out of force when a step of each type is replaced or withdrawn."""
 
 
+class Signing(NamedTuple):
+    """The key that sent a value, and when it was signed."""
+
+    kid: str
+    at: datetime
+
+    @classmethod
+    def of(cls, event: Event) -> Signing:
+        # Nothing is signed after its arrival, so a clock that is ahead blocks nobody.
+        return cls(event.kid, min(event.time, event.rx))
+
+
 class Step(NamedTuple):
     """
     One item in force, such as a unit's report.
 
-    ``day`` is its date, and ``event`` the hash of its latest version. ``is_dated_by_record`` is true if someone
+    ``day`` is its date. ``event`` and ``signing`` are those of its latest version. ``is_dated_by_record`` is true if someone
     entered that date on the unit's behalf. If the unit then signed the content itself, ``signed`` holds it.
     ``replaced`` is the report that becomes current again if this report, or this withdrawal of it, is withdrawn.
     """
 
     day: date
     event: str
+    signing: Signing
     is_dated_by_record: bool
     signed: EventData | None = None
     replaced: Step | None = None
@@ -89,18 +102,21 @@ def with_step(steps: Steps, event: Event) -> Steps:
     if isinstance(data, Withdrawal):
         return steps
     key, is_record = step_key(data), event.onbehalfof is not None
-    old = steps.get(key)
+    old, signing = steps.get(key), Signing.of(event)
     if old is None or gone is not None:
-        step = Step(event.day, event.hash, is_record, replaced=gone)
+        step = Step(event.day, event.hash, signing, is_record, replaced=gone)
     elif event.correction is None:
         replaced = old if isinstance(data, u.ReportSubmittedV3) else None
-        step = Step(min(old.day, event.day), event.hash, is_record, replaced=replaced)
+        step = Step(min(old.day, event.day), event.hash, signing, is_record, replaced=replaced)
     elif is_record:
-        step = old._replace(day=event.day, event=event.hash, is_dated_by_record=True)
+        step = old._replace(
+            day=event.day, event=event.hash, signing=signing, is_dated_by_record=True
+        )
         if isinstance(data, b.ConferenceOpened):
             steps = _with_acts_moved(steps, data.conference, old.day, event.day)
     else:
-        step = old._replace(event=event.hash, signed=data if old.is_dated_by_record else None)
+        signed = data if old.is_dated_by_record else None
+        step = old._replace(event=event.hash, signing=signing, signed=signed)
     return {**steps, key: step}
 
 

@@ -586,6 +586,14 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Khi đính chính ngày bầu, đơn vị trúng cử giữ chức danh từ ngày đã đính chính.",
             "When an election's day is corrected, its winner holds the office from the corrected day (officer-election-redated).",
         ),
+        Bilingual(
+            "Báo cáo, bảng tự chấm, kết quả chỉ tiêu hoặc phiếu biểu quyết ký trước nhưng đến muộn không thay được, cũng không rút được bản mới hơn do khóa khác gửi.",
+            "A report, self-score, target result or roll-call vote that arrives late cannot replace or withdraw a newer one that another key sent.",
+        ),
+        Bilingual(
+            "Khi mở cuộc biểu quyết về danh hiệu mà bảng xếp hạng chưa được thông qua, thông báo từ chối nêu bước cần làm.",
+            "The refusal of a title's ballot on a ranking that is not approved names the step to take.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

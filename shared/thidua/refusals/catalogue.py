@@ -129,6 +129,7 @@ class Code(StrEnum):
     SOURCE_REQUIRED = "SOURCE_REQUIRED"
     SOURCE_FILE_REQUIRED = "SOURCE_FILE_REQUIRED"
     SUBMITTED_BY_UNIT = "SUBMITTED_BY_UNIT"
+    NEWER_IN_FORCE = "NEWER_IN_FORCE"
     NOT_OWN_RECORD = "NOT_OWN_RECORD"
     DATE_INVALID = "DATE_INVALID"
     OVERLAP = "OVERLAP"
@@ -1755,6 +1756,23 @@ _ROWS: Final = (
             "The unit has submitted this itself",
             "{unit} signed this item itself, so a record cannot replace it.",
             "Ask the unit to correct it or to submit it again.",
+        ),
+    ),
+    _define_refusal(
+        Code.NEWER_IN_FORCE,
+        Stage.RULE,
+        422,
+        "given",
+        "expected",
+        vi=(
+            "Đã có bản mới hơn",
+            "Bản này ký lúc {given}. Bản đang có hiệu lực do khóa khác ký sau đó, lúc {expected}, nên được giữ nguyên.",
+            "Hãy xem bản đang có hiệu lực. Nếu vẫn muốn thay, kiểm tra đồng hồ của máy rồi ký lại thành sự kiện mới, với mã mới.",
+        ),
+        en=(
+            "A newer version is in force",
+            "This event was signed at {given}. Another key signed the version in force later, at {expected}, so it stays.",
+            "Read the version in force. To replace it nevertheless, check this machine's clock, and send a new event with a new ID.",
         ),
     ),
     _define_refusal(

@@ -152,11 +152,13 @@ def test_the_conference_accepts_the_ranking_in_force_and_no_other() -> None:
 def test_titles_are_voted_on_only_on_the_ranking_the_conference_accepted() -> None:
     story = attended()
     accept(story, AT, conf.elected_board(), CHAIR)
-    assert refusal(story, AT, ballot("co-bo", "LCA"), CHAIR).code is Code.RANKING_OUTDATED
+    assert refusal(story, AT, ballot("co-bo", "LCA"), CHAIR).facts["needed"] == "scores-accepted"
+    earlier = conf.judged_by(story, 11)
+    assert refusal(earlier, AT, ballot("co-bo", "LCA"), CHAIR).code is Code.RANKING_OUTDATED
     accept(story, AT, b.ScoresAccepted(conference=CONFERENCE, ranking=1), CHAIR)
     story.given("2020-11-21 09:05", "/services/units", ranking(2))
     refused = refusal(story, "2020-11-21 09:10", ballot("co-bo", "LCA"), CHAIR)
-    assert (refused.code, refused.facts["expected"]) == (Code.RANKING_OUTDATED, 2)
+    assert refused.facts == {"state": "ranking 2 not approved", "needed": "scores-accepted"}
     accept(story, "2020-11-21 09:15", b.ScoresAccepted(conference=CONFERENCE, ranking=2), CHAIR)
     accept(story, "2020-11-21 09:20", ballot("co-bo", "LCA"), CHAIR)
 

@@ -186,7 +186,7 @@ def test_v10_after_a_correction_titles_are_voted_on_only_on_the_new_ranking() ->
     story.given("2020-11-30 08:00", "/services/units", ranking(2))
     written = call("co-bo", conference=None, closes=local("2020-12-02 17:00"))
     refused = refusal(story, "2020-11-30 09:00", written, CHAIR)
-    assert (refused.code, refused.facts) == (Code.RANKING_OUTDATED, {"given": 1, "expected": 2})
+    assert refused.facts == {"state": "ranking 2 not approved", "needed": "ranking-approved"}
     accept(story, "2020-11-30 10:00", b.RankingApproved(ranking=2), CHAIR)
     accept(story, "2020-11-30 11:00", written, CHAIR)
 
@@ -334,10 +334,15 @@ def test_a_title_is_not_voted_on_if_the_rulebook_has_no_question_about_it() -> N
     assert (refused.code, refused.facts["what"]) == (Code.REFERENCE_UNKNOWN, Phrase.QUESTION)
 
 
-@pytest.mark.parametrize(("given", "expected"), [(prepared, 0), (conf.ranked, 1)])
-def test_no_title_is_voted_on_before_a_ranking_is_approved(given, expected) -> None:
-    refused = refusal(given(), AT, call("co-bo", conference=None), CHAIR)
-    assert refused.facts == {"given": 0, "expected": expected}
+@pytest.mark.parametrize(
+    ("given", "expected", "step"),
+    [(prepared, 0, "scoring-closed"), (conf.ranked, 1, "ranking-approved")],
+)
+def test_no_title_is_voted_on_before_a_ranking_is_approved(given, expected, step) -> None:
+    opening = call("co-bo", conference=None)
+    assert refusal(given(), AT, opening, CHAIR).facts["needed"] == step
+    earlier = refusal(conf.judged_by(given(), 11), AT, opening, CHAIR)
+    assert earlier.facts == {"given": 0, "expected": expected}
 
 
 def test_the_refusal_of_a_year_or_a_closing_time_quotes_it() -> None:

@@ -167,7 +167,7 @@ def test_consent_needs_an_accepted_ranking() -> None:
     refused = refusal(
         organised(conf.attended(), by_consent=("co-bo",)), AT, agreement("LCA"), CHAIR
     )
-    assert (refused.code, refused.facts) == (Code.RANKING_OUTDATED, {"given": 0, "expected": 1})
+    assert refused.facts == {"state": "ranking 1 not approved", "needed": "scores-accepted"}
 
 
 def test_no_unit_is_proposed_by_consent_in_a_year_without_a_rulebook() -> None:

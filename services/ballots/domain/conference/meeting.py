@@ -21,7 +21,9 @@ from services.ballots.domain.topic import Topic
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
+from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding._rule_versions import UNAPPROVED_RANKING_NAMED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.refusals import Code
@@ -161,6 +163,23 @@ def decide_proceedings_recorded(
         return refusal
     has_met = conference.state in ("open", "closed")
     return Recorded() if has_met else _wrong_state_refusal(conference, "open")
+
+
+def check_ranking_approved(
+    cycle: Cycle, conference: Conference | None, version: int
+) -> Refused | None:
+    """Refuse a decision on a title until the *conference* has accepted the current ranking or, without one, it is approved."""
+    ranking = cycle.considered.ranking
+    accepted = conference.accepted if conference is not None else cycle.approved
+    if ranking is not None and accepted == ranking.version:
+        return None
+    if version < UNAPPROVED_RANKING_NAMED_SINCE:
+        facts = {"given": accepted or 0, "expected": ranking.version if ranking is not None else 0}
+        return Refused(Code.RANKING_OUTDATED, facts)
+    if ranking is None:
+        return state_fault(Phrase.NO_RANKING_OF_THE_YEAR, u.ScoringClosed.word())
+    step = b.RankingApproved if conference is None else b.ScoresAccepted
+    return state_fault(Phrase.RANKING_VERSION_NOT_APPROVED(ranking.version), step.word())
 
 
 def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:

@@ -12,6 +12,7 @@ from services.ballots.domain.nominations.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question, VotingRules
 from thidua.deciding import Refused
+from thidua.deciding._steps import Signing
 from thidua.deciding.frozen import replace
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
@@ -30,6 +31,7 @@ class Ballot:
     - ``tie`` marks a re-vote among units that had all reached the threshold.
     - ``votes`` and ``written_opinions`` hold each unit's counted vote or written opinion. A secret vote is stored
       without marks.
+    - ``signings`` says by which key and when each member signed its own roll-call vote.
     - ``by_hand`` lists the units whose vote the secretary recorded from a show of hands.
     - ``counts`` holds the current paper counts. The numbers in ``replaced`` are never reused, so that an old
       signature cannot apply to a new count.
@@ -78,6 +80,7 @@ class Ballot:
     ranking: int | None = None
     revision: int = 0
     last_vote_at: datetime | None = field(default=None, compare=False)
+    signings: Mapping[str, Signing] = field(default_factory=dict, compare=False)
     left: frozenset[str] = field(default=frozenset(), compare=False)
     were_remote: frozenset[str] = field(default=frozenset(), compare=False)
     attendance_changed_at: datetime | None = field(default=None, compare=False)

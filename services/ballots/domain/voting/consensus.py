@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.conference.meeting import Conference, check_current_ranking
+from services.ballots.domain.conference.meeting import Conference, check_ranking_approved
 from services.ballots.domain.event_context import (
     EventContext,
     check_candidate,
     check_recipient_kind,
+    check_scoring_closed,
     find_title,
 )
 from services.ballots.domain.nominations.nominating import check_eligibility
@@ -111,7 +112,10 @@ def _check_consensus_allowed(
     if rulebook is not None and present < rulebook.voting.quorum.needed(len(roll)):
         needed = rulebook.voting.quorum.needed(len(roll))
         return Refused(Code.NO_QUORUM, {"present": present, "needed": needed})
-    return check_current_ranking(conference.accepted or 0, cycle)
+    if cycle.considered.ranking is None:
+        # The check of the nominees refuses this, because none is eligible yet.
+        return None
+    return check_scoring_closed(cycle) or check_ranking_approved(cycle, conference, context.version)
 
 
 def _check_consensus_nominees(

@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from services.ballots.domain.awards.council import quota_exceeded_refusal
-from services.ballots.domain.conference.meeting import Conference
+from services.ballots.domain.conference.meeting import Conference, check_ranking_approved
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -234,11 +234,8 @@ def _check_nominees(
         return _invalid_year_refusal(data, f"{context.frame.year}")
     if refusal := check_recipient_kind(title, "unit") or check_scoring_closed(cycle):
         return refusal
-    ranking = cycle.considered.ranking
-    accepted = conference.accepted if conference is not None else cycle.approved
-    if ranking is None or accepted != ranking.version:
-        facts = {"given": accepted or 0, "expected": ranking.version if ranking is not None else 0}
-        return Refused(Code.RANKING_OUTDATED, facts)
+    if refusal := check_ranking_approved(cycle, conference, context.version):
+        return refusal
     is_new_question = context.version >= NOMINEE_VOTED_ON_ONCE_SINCE and data.previous is None
     for nominee in data.nominees:
         refusal = (

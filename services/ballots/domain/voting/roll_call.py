@@ -28,7 +28,9 @@ from services.ballots.domain.voting.outcome import conclude_ballot
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
+from thidua.deciding._late_deliveries import check_not_overtaken
 from thidua.deciding._rule_versions import ATTENDANCE_HISTORY_SINCE
+from thidua.deciding._steps import Signing
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.refusals import Code
@@ -48,8 +50,20 @@ def decide_vote_cast_or_corrected(
     """
     Validate a roll-call vote by a member on the voter roll that has attended at any time during it.
 
-    The rulebook determines whether a member's first or last vote counts.
+    The rulebook determines whether a member's first or last vote counts. A vote that arrives late does not
+    replace the member's newer one.
     """
+    judgement = _decide_vote(data, context)
+    if isinstance(judgement, Refused):
+        return judgement
+    ballot, event = context.cycle.ballots[data.ballot], context.event
+    return (
+        check_not_overtaken(event, ballot.signings.get(event.unit or ""), context.version)
+        or judgement
+    )
+
+
+def _decide_vote(data: b.VoteCast | b.VoteCorrected, context: EventContext) -> Judgement:
     cycle = context.cycle
     holders = context.office_holders(cycle.ballots.get(data.ballot))
     if data.ballot in cycle.elections:
@@ -264,7 +278,10 @@ def _check_no_duplicates(units: tuple[str, ...]) -> Refused | None:
 def evolve(cycle: Cycle, event: Event) -> Cycle:
     data = cast("Events", event.data)
     ballot = _apply_vote(cycle.ballots[data.ballot], data, event.unit or "")
-    return cycle.with_ballot(replace(ballot, last_vote_at=event.rx))
+    signings = ballot.signings
+    if isinstance(data, b.VoteCast | b.VoteCorrected):
+        signings = {**signings, event.unit or "": Signing.of(event)}
+    return cycle.with_ballot(replace(ballot, last_vote_at=event.rx, signings=signings))
 
 
 def _apply_vote(ballot: Ballot, data: Events, publisher: str) -> Ballot:

@@ -1,23 +1,24 @@
 """
 The replacements that a unit may not have meant: by an older submission or withdrawal, or at the cost of its points.
 
-The order of arrival decides what is in force, because a rule on signed times would depend on every device's
-clock. An event that waited in a program's outbox can therefore replace what a clerk sent meanwhile.
+Before judge version 12, an event that waited in a program's outbox could replace what a clerk sent meanwhile.
 """
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.log.corrections import Removal, list_removals, repeated_items
 from services.reporting.projections.log.entries import timeline
+from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.recording.records import paper_records
 from services.reporting.projections.reports.sent_reports import sent_reports
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.score_queries import read_reporting
 from thidua.clock import local_day, parse_instant
-from thidua.contracts import pledges as p
-from thidua.contracts import units as u
+from thidua.contracts import service_of
+from thidua.deciding._late_deliveries import REPLACEABLE
+from thidua.deciding._rule_versions import LATE_DELIVERY_REFUSED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -25,14 +26,6 @@ if TYPE_CHECKING:
 
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.contracts import EventData
-
-_KINDS: Final[tuple[type[EventData], ...]] = (
-    u.ReportSubmittedV3,
-    u.PeriodReportedV2,
-    u.ScoreSheetSubmittedV3,
-    p.TargetResultReportedV2,
-)
 
 
 class LostPoints(NamedTuple):
@@ -61,7 +54,7 @@ class DoubtfulReplacement(NamedTuple):
 def doubtful_replacements(read: ReadSnapshot, cycle: str) -> list[DoubtfulReplacement]:
     """Return a year's submissions that replaced a newer one, and its reports that cost a more punctual one its points."""
     found = []
-    for positions in repeated_items(read, cycle, _KINDS):
+    for positions in repeated_items(read, cycle, REPLACEABLE):
         *earlier, current = read.preload(timeline, "position", positions)
         versions = set(positions)
         reports = [
@@ -91,7 +84,7 @@ def doubtful_replacements(read: ReadSnapshot, cycle: str) -> list[DoubtfulReplac
 def late_withdrawals(read: ReadSnapshot, cycle: str) -> list[Removal]:
     """Return a year's withdrawals that were signed before what they removed, unless a still newer version is in force."""
     found = []
-    for one in list_removals(read, cycle, _KINDS):
+    for one in list_removals(read, cycle, REPLACEABLE):
         removed, withdrawal = read.preload(timeline, "position", [one.removed, one.withdrawal])
         if _newer_version(read, withdrawal, [removed]) is None:
             continue
@@ -105,6 +98,13 @@ def late_withdrawals(read: ReadSnapshot, cycle: str) -> list[Removal]:
 
 def _newer_version(read: ReadSnapshot, current: Row, earlier: Sequence[Row]) -> int | None:
     """Return the last version that somebody else signed after *current*. An outbox may have delivered others in between."""
+    judge = read.first(judge_versions, service=service_of(current["type"]))
+    if (
+        judge
+        and judge["version"] >= LATE_DELIVERY_REFUSED_SINCE
+        and judge["position"] < current["position"]
+    ):
+        return None
     for row in reversed(earlier):
         if parse_instant(row["time"]) <= parse_instant(current["time"]):
             continue

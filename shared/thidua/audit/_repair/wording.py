@@ -19,7 +19,7 @@ from thidua.audit._repair.differences import (
 )
 from thidua.audit._summaries import describe_event, format_day, office_name
 from thidua.clock import to_ms
-from thidua.refusals import CATALOGUE
+from thidua.refusals import CATALOGUE, Code
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import FieldWords, field_words
@@ -61,6 +61,10 @@ BARE_RECEIPT: Final = both(
 ONE_OFFICE: Final = both(
     "Các sự kiện bị mất của các biên nhận này đã trở lại sổ. Kết quả vẫn có thể đã thay đổi; hãy giữ các biên nhận cho người kiểm tra.",
     "The lost events of these receipts are back in the log. Results may still have changed, so keep the receipts for the auditor.",
+)
+OVERTAKEN: Final = both(
+    "Nguyên nhân: một bản ký sau đã vào sổ trước khi sự kiện này được gửi lại. Bản mới hơn đó có hiệu lực; cần đối chiếu ngày nộp.",
+    "The cause: a version that was signed later entered the log before this one was resent. That newer version is in force; compare the dates that count.",
 )
 _ALL_BACK: Final = both("Các sự kiện đó đã trở lại sổ.", "Those are back in the log.")
 _NO_DIFFERENCE: Final = both(
@@ -121,7 +125,9 @@ def _describe_difference(names: Mapping[str, str], difference: Difference) -> st
             now = both("không có trong sổ", "not in the log")
             if logged is not None:
                 now = name_decision(logged.refusal)
-            return fill(sentence, _name_event(names, event), name_decision(refusal), now)
+            text = fill(sentence, _name_event(names, event), name_decision(refusal), now)
+            is_overtaken = logged is not None and logged.refusal == Code.NEWER_IN_FORCE
+            return join(" ", [text, OVERTAKEN]) if is_overtaken else text
         case OtherResult():
             return _describe_result(names, difference)
         case OtherVersion(would, has, fields):

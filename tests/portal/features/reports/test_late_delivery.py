@@ -1,6 +1,7 @@
-"""An event that waited in an outbox replaces what the unit sent meanwhile, but never silently."""
+"""Under judge version 11, an event that waited replaces what the unit sent meanwhile, but never silently."""
 
 import json
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 
 import pytest
@@ -30,10 +31,11 @@ LATE = "ký trước nhưng đến muộn"
 class Year:
     """The example year on 2 November, with a second key for Lào Cai's program."""
 
-    def __init__(self, folder, *in_place_of_report):
+    def __init__(self, folder, *in_place_of_report, version=11):
         at = YEAR.lines.index(REPORT)
         lines = [*YEAR.lines[:at], *(in_place_of_report or [REPORT]), *YEAR.lines[at + 1 :]]
-        self.site = OpenDesk(folder, lambda line: line is FIRST_CHECK, with_lines(YEAR, lines))
+        year = replace(YEAR, setup=YEAR.setup.model_copy(update={"judge_version": version}))
+        self.site = OpenDesk(folder, lambda line: line is FIRST_CHECK, with_lines(year, lines))
         founding = self.site.founding
         key = SigningKey.generate(Algorithm.EDDSA)
         self.program = Publisher(founding.origin, "/units/LCA", "LCA/2", key)
@@ -198,4 +200,17 @@ async def test_a_report_that_waited_behind_the_withdrawal_does_not_end_its_notic
 async def test_a_withdrawal_signed_after_the_report_needs_no_notice(tmp_path):
     year = Year(tmp_path)
     year.send(u.ReportWithdrawn.TYPE, WITHDRAWAL, DELIVERED)
+    assert not await year.notices()
+
+
+async def test_what_judge_version_12_has_let_through_needs_no_notice(tmp_path):
+    year = Year(tmp_path, version=12)
+    clerk = year.site._player._publishers["LCA"]
+    year.send(SHEET.type, SHEET.data, DELIVERED, signer=clerk)
+    withdrawal = {"event": "score-sheet-submitted", "item": {"unit": "LCA"}, "reason": "Gửi nhầm"}
+    year.send(u.CycleEventWithdrawn.TYPE, withdrawal, DELIVERED, signer=clerk)
+    first, *others = SHEET.data["marks"]
+
+    year.send(SHEET.type, SHEET.data | {"marks": [first | {"points": "8.0"}, *others]}, SIGNED)
+
     assert not await year.notices()
