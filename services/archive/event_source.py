@@ -148,12 +148,14 @@ class EventSource:
         """
         Return the events that match a filter, starting after a cursor, a log position or the word ``latest``.
 
-        Raise :class:`InvalidCursorError`, or :class:`HistoryLostError` if the archive lacks the cursor. With
-        several hosts, a cursor beyond the archive's end raises :class:`CursorAheadError` instead.
+        Raise :class:`InvalidCursorError`, or :class:`HistoryLostError` if the archive lacks the cursor. A plain
+        position beyond the archive's end may not be sealed yet, and raises :class:`CursorAheadError` instead.
+        With several hosts, so does a cursor.
         """
         files = self.archive.tile_folder()
         if after != LATEST and not _is_cursor_in_archive(files, after):
-            if position_of(after) > files.size and self.archive.has_peers:
+            may_be_ahead = after.isdecimal() or self.archive.has_peers
+            if position_of(after) > files.size and may_be_ahead:
                 raise CursorAheadError
             raise HistoryLostError(after)
         with read_snapshot(self.engine) as read:

@@ -89,6 +89,8 @@ class Projector:
         self._generation: Generation | None = None
         self._rows: BufferedRows | None = None
         self._position = 0
+        self._log_end = 0
+        self._has_live_tables = False
         self._lock = threading.Lock()
 
     @property
@@ -104,13 +106,20 @@ class Projector:
             raise RuntimeError(msg)
         return self._generation
 
-    def start(self) -> int:
+    @property
+    def is_replacing_live_tables(self) -> bool:
+        """Whether readers use other tables while this projector builds its own."""
+        return self._has_live_tables and self.generation.state == "building"
+
+    def start(self, log_end: int = 0) -> int:
         """
         Select the generation (set of read-model tables) to write to, and return the log position that it has reached.
 
         If the live tables were built by other versions of the projections, start a new generation alongside
-        them. The new one goes live as soon as it has caught up.
+        them. The new one goes live as soon as it has caught up. The very first goes live at the position
+        *log_end*, so that nobody takes an earlier state for the current one.
         """
+        self._log_end = max(self._log_end, log_end)
         create_bookkeeping_tables(self.engine)
         with write_transaction(self.engine) as connection:
             lock_generations(connection)
@@ -121,6 +130,7 @@ class Projector:
             ):
                 chosen = self._select_table_generation(connection)
                 log.info("read_models_switched", generation=chosen.number)
+            self._has_live_tables = live_generation(connection) is not None
             create_missing_indexes(connection, chosen)
             self._switch_to_table_generation(chosen)
         return self._position
@@ -202,7 +212,7 @@ class Projector:
         self, connection: Connection, generation: Generation, last: int
     ) -> bool:
         live = live_generation(connection)
-        if live is not None and live.position > last:
+        if last < (self._log_end if live is None else live.position):
             return False
         switch_generation(connection, generation)
         return True
@@ -211,17 +221,18 @@ class Projector:
         version = self.plan.version
         existing = all_generations(connection)
         live = next((g for g in existing if g.state == "live"), None)
-        if live is None:
-            return create_generation(connection, "live", version)
-        if live.version == version:
+        if live is not None and live.version == version:
             return live
         for old in existing:
             if old.state == "building" and old.version == version:
                 return old
             if old.state == "building":
                 drop_generation(connection, old)
+        if live is None and not self._log_end:
+            return create_generation(connection, "live", version)
         new = create_generation(connection, "building", version)
-        log.info("read_models_rebuild", generation=new.number, live=live.number)
+        if live is not None:
+            log.info("read_models_rebuild", generation=new.number, live=live.number)
         return new
 
     def _switch_to_table_generation(self, generation: Generation) -> None:
@@ -250,6 +261,6 @@ class Backlog:
         It is ``None`` once the read models have caught up.
         """
         position = self.projector.position
-        if position >= self.until or self.projector.generation.state == "building":
+        if position >= self.until or self.projector.is_replacing_live_tables:
             return None
         return f"the read models have followed to position {position} of {self.until}"

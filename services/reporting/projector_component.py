@@ -65,10 +65,12 @@ class ProjectorComponent:
 
         Then apply any missed entries that are no longer in Redis, reading them from the archive.
         """
+        # The process is ready once the read models include every entry that was in the log at startup.
+        self.backlog.until = await self._log.tail()
         deadline = time.monotonic() + DATABASE_WAIT_SECONDS
         while True:
             try:
-                await asyncio.to_thread(self.projector.start)
+                await asyncio.to_thread(self.projector.start, self.backlog.until)
             except OperationalError as error:
                 if time.monotonic() > deadline:
                     raise DatabaseUnavailableError(str(error.orig)) from None
@@ -76,8 +78,6 @@ class ProjectorComponent:
             else:
                 break
         await project_trimmed_entries(self._log, self._archive_dir, self.projector)
-        # The process is ready once the read models include every entry that was in the log at startup.
-        self.backlog.until = await self._log.tail()
 
     def background_tasks(self) -> Sequence[BackgroundTask]:
         """Return no background tasks: the projector has none."""

@@ -17,7 +17,7 @@ from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projector import Projector
 from services.reporting.rebuild import NoPreviousGenerationError, rebuild, roll_back_generation
-from services.reporting.snapshot import read_snapshot
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from tests.reporting.entries import CYCLE, NEXT
 from thidua.errors import LogCorruptError
 from thidua.testing.story import local
@@ -195,3 +195,18 @@ def test_a_replay_sees_no_row_of_an_earlier_or_simultaneous_one(year):
         assert count(10) == [10]
         assert read.count(timeline) == 20
     assert count(5) == [5]
+
+
+def test_the_first_read_models_are_not_read_before_they_reach_the_logs_end(engine, year):
+    for batch in (year.raw[:50], year.raw[50:100]):
+        # Each batch has a new projector, as after a crash.
+        projector = Projector(engine)
+        projector.start(log_end=120)
+        projector.apply(batch)
+        with pytest.raises(NoReadModelsError), read_snapshot(engine):
+            pass
+
+    projector.apply(year.raw[100:120])
+
+    with read_snapshot(engine) as read:
+        assert read.position == 120

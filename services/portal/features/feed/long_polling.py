@@ -15,6 +15,8 @@ if TYPE_CHECKING:
 MAX_LIMIT: Final = 500
 MAX_WAITING_REQUESTS: Final = 1000
 _CACHED_BATCHES: Final = 16
+_SEALING_POLLS: Final = 40
+_SEALING_POLL_SECONDS: Final = 0.05
 _READING_THREADS: Final = 2
 """The number of concurrent reads. More would take threads and database connections from the pages."""
 
@@ -34,6 +36,8 @@ class LongPollingFeedReader:
         """Return the matching events after a cursor, waiting up to *wait* seconds if the log has none yet."""
         clock = asyncio.get_running_loop().time
         deadline = clock() + wait
+        if after.isdecimal():
+            await self._await_sealing(int(after))
         while True:
             batch = await self._read_once_for_all_waiters(
                 after, limit if wanted == EVERYTHING else MAX_LIMIT
@@ -49,6 +53,13 @@ class LongPollingFeedReader:
                 await self._watcher.wait_for_entry(position_of(after), deadline)
             finally:
                 self.waiting -= 1
+
+    async def _await_sealing(self, position: int) -> None:
+        """Wait a moment for *position* to be archived, because its publisher has the receipt before that."""
+        for _ in range(_SEALING_POLLS):
+            if position <= self.source.archive.position or self._watcher.is_leaving:
+                return
+            await asyncio.sleep(_SEALING_POLL_SECONDS)
 
     async def _read_once_for_all_waiters(self, after: str, limit: int) -> Batch:
         """Read the events after a cursor, sharing one read among all requests with that cursor until the archive changes."""

@@ -114,7 +114,7 @@ async def test_a_mistyped_filter_is_answered_with_the_closest_value(get, query, 
     assert (await get(400, **query))["expected"] == suggestion
 
 
-@pytest.mark.parametrize("cursor", ["9999", "5-0123456789abcdef"])
+@pytest.mark.parametrize("cursor", ["9999-0123456789abcdef", "5-0123456789abcdef"])
 async def test_a_cursor_from_another_history_is_gone(get, cursor):
     assert (await get(410, after=cursor, wait=5))["code"] == "HISTORY_LOST"
 
@@ -168,4 +168,16 @@ async def test_the_number_of_waiting_requests_is_limited(app, get, monkeypatch):
 
 async def test_a_cursor_beyond_the_archive_is_retried_if_another_host_may_be_ahead(get, log):
     log.archive.store_has_peers(has_peers=True)
-    assert (await get(503, after="9999"))["code"] == "BUSY"
+    assert (await get(503, after="9999-0123456789abcdef"))["code"] == "BUSY"
+
+
+async def test_a_position_that_is_not_sealed_yet_is_waited_for_and_never_lost(get, log):
+    log.adjust(code="LCA")
+    log.entries.publish_event(unit("LCH"), adjustment(code="HGI"))
+    fresh = len(log.entries.raw)
+    assert (await get(503, after=fresh))["code"] == "BUSY"
+
+    poll = asyncio.create_task(get(after=fresh))
+    asyncio.get_running_loop().call_later(0.2, log.seal)
+
+    assert positions(await poll) == []
