@@ -259,7 +259,7 @@ def clock_backward_error(least_ms: int, event: AuthenticatedEvent, rx_ms: int) -
 
 
 def sandbox_arrival_ms(
-    header: str | None, event: AuthenticatedEvent, *, sandbox: bool, clock_ms: int
+    header: str | None, event: AuthenticatedEvent, *, sandbox: bool, clock_ms: int, advanced_ms: int
 ) -> int:
     """
     Return the simulated time, in milliseconds, at which an event arrives in a sandbox (test) log.
@@ -270,10 +270,13 @@ def sandbox_arrival_ms(
     There is one exception. An event whose timestamp is more than a year ahead of the sandbox's clock
     (*clock_ms*) arrives at the clock's time. Such an event comes from a user who is simulating a past year
     but sends today's date. Using that date would make every open deadline overdue.
+
+    Without the header, no event arrives before *advanced_ms*, to which its authority has advanced the clock.
     """
     if header is None:
         event_ms = to_ms(event.time)
-        return clock_ms if clock_ms and event_ms - clock_ms > YEAR_MS else event_ms
+        is_of_today = clock_ms and event_ms - clock_ms > YEAR_MS
+        return max(clock_ms if is_of_today else event_ms, advanced_ms)
     if not sandbox:
         facts: dict[str, object] = {
             "path": "Thidua-Arrival",

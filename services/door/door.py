@@ -184,8 +184,13 @@ class Door:
 
         A production log sets the time when it stores the event.
         """
-        clock_ms = self.recent.clock_ms
-        rx_ms = sandbox_arrival_ms(header, event, sandbox=self.sandbox, clock_ms=clock_ms)
+        rx_ms = sandbox_arrival_ms(
+            header,
+            event,
+            sandbox=self.sandbox,
+            clock_ms=self.recent.clock_ms,
+            advanced_ms=self.registries.advanced_ms(event.subject),
+        )
         if self.sandbox:
             check_sandbox_arrival(event, rx_ms, self.recent.founded_ms)
         return rx_ms

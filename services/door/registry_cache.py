@@ -5,7 +5,9 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+from thidua.clock import to_ms
 from thidua.contracts import Event
+from thidua.deciding._sandbox_time import LAST_ARRIVAL_MS
 from thidua.deciding.registry import Key, Registry
 from thidua.deciding.state import Registries
 from thidua.signing import payload_of
@@ -41,6 +43,14 @@ class RegistryCache:
     def list_registries(self) -> list[Registry]:
         """Return the registries of all authorities."""
         return list(self._registries.values())
+
+    def advanced_ms(self, subject: str) -> int:
+        """Return the time to which the authority of *subject* has advanced a sandbox's clock, or 0."""
+        registry = self.registry(subject.partition("/")[0])
+        if registry is None or registry.clock is None:
+            return 0
+        # The door of an earlier release accepted any time.
+        return min(to_ms(registry.clock), LAST_ARRIVAL_MS)
 
     def terminology_for_subject(self, subject: str) -> Terms:
         """
