@@ -33,6 +33,7 @@ engine = sa.create_engine(os.environ.get("DATABASE_URL", "sqlite:///answers.sqli
 site_url = os.environ["THIDUA_URL"]
 site = thidua.connect(url=site_url)
 copied_at: dict[str, int] = {}  # With these positions, catching up copies each year only once.
+expected: dict[str, str] = {}  # The row of the progress table that this instance saw last.
 
 
 def read(path: str, position: int) -> thidua.Reading:
@@ -62,21 +63,30 @@ def handle(event: FeedEvent[Any]) -> None:
     """Copy the event's year. An authority's event, such as ``text-withheld``, can change all of its years."""
     cycles = read("/v1/cycles", event.position)
     years = [one["cycle"] for one in cycles.data]
-    for year in years:
-        if f"{year}/".startswith(f"{event.subject}/") and copied_at.get(year, 0) < event.position:
-            with engine.begin() as database:
-                copy_year(database, year, cycles.document["position"])
-            copied_at[year] = cycles.document["position"]
+    changed = [
+        year
+        for year in years
+        if f"{year}/".startswith(f"{event.subject}/") and copied_at.get(year, 0) < event.position
+    ]
     with engine.begin() as database:
-        database.execute(answers.delete().where(answers.c.year.not_in(years)))
-        database.execute(progress.delete())
-        database.execute(progress.insert().values(cursor=event.cursor))
+        # If the cursor is not the expected one, a second instance has handled this event.
+        moving = progress.update().filter_by(**expected).values(cursor=event.cursor)
+        if database.execute(moving).rowcount:
+            for year in changed:
+                copy_year(database, year, cycles.document["position"])
+            database.execute(answers.delete().where(answers.c.year.not_in(years)))
+        else:
+            changed = []
+    copied_at.update(dict.fromkeys(changed, cycles.document["position"]))
+    expected["cursor"] = event.cursor
 
 
 if __name__ == "__main__":
     tables.create_all(engine)
-    with engine.connect() as connection:
-        cursor = connection.scalar(progress.select()) or "0"
+    with engine.begin() as connection:
+        start = sa.select(sa.literal("0")).where(~progress.select().exists())
+        connection.execute(progress.insert().from_select(["cursor"], start))
+        cursor = expected["cursor"] = connection.execute(progress.select()).scalars().one()
     token = None
     if token_file := os.environ.get("THIDUA_READ_TOKEN_FILE"):
         token = Path(token_file).read_text(encoding="utf-8").strip()

@@ -33,6 +33,7 @@ __all__ = [
     "StopError",
     "ThiduaError",
     "Trial",
+    "UnreadableEventError",
     "Waiting",
     "audit_log",
     "connect",
@@ -49,7 +50,7 @@ if TYPE_CHECKING:
     from thidua.client._reading import ReadError, Reading
     from thidua.client._results import Dropped, Recorded, Refused, Rejected, Result, Waiting
     from thidua.client._trial import Trial
-    from thidua.client.feed import HistoryLostError
+    from thidua.client.feed import HistoryLostError, UnreadableEventError
     from thidua.client.outbox import IdUsedError
     from thidua.client.validation import FormFaultsError
     from thidua.errors import RejectError, RetryError, StopError, ThiduaError
@@ -64,7 +65,7 @@ else:
         "client._reading": ("ReadError", "Reading"),
         "client._results": ("Dropped", "Recorded", "Refused", "Rejected", "Result", "Waiting"),
         "client._trial": ("Trial",),
-        "client.feed": ("HistoryLostError",),
+        "client.feed": ("HistoryLostError", "UnreadableEventError"),
         "client.outbox": ("IdUsedError",),
         "client.validation": ("FormFaultsError",),
         "errors": ("RejectError", "RetryError", "StopError", "ThiduaError"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from thidua._language import both, concat, english
 
@@ -16,6 +16,10 @@ class ThiduaError(Exception):
     remedy = both("Hãy làm theo thông báo trên.", "Follow the message above.")
     """One sentence of advice for the user on how to resolve the error."""
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Support pickling and copying without the constructor, whose arguments are not those in ``args``."""
+        return _without_constructor, (type(self), self.args), vars(self)
+
     def diagnostics(self) -> str:
         """Return advice on how to resolve the error. Subclasses override this if it depends on the details."""
         return str(self._advice())
@@ -27,6 +31,10 @@ class ThiduaError(Exception):
         """Return :meth:`diagnostics` with its wording in each language, unless a subclass has replaced it."""
         advice, kept = self.diagnostics(), self._advice()
         return kept if kept == advice else advice
+
+
+def _without_constructor(kind: type[ThiduaError], args: tuple[object, ...]) -> ThiduaError:
+    return kind.__new__(kind, *args)
 
 
 class RetryError(ThiduaError):

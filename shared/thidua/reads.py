@@ -7,10 +7,9 @@ named ``rx`` is the time at which the event arrived, or the start of the day tha
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from datetime import date
 from decimal import Decimal
-from types import MappingProxyType
 from typing import Annotated, TypeVar
 
 from pydantic import AfterValidator, AwareDatetime, BaseModel, ConfigDict, Field, WrapSerializer
@@ -30,9 +29,33 @@ __all__ = [
 ]
 
 _ValueT = TypeVar("_ValueT")
+
+
+class _FrozenDict(Mapping[str, _ValueT]):
+    """A read-only mapping which, unlike ``MappingProxyType``, can be pickled, copied and hashed."""
+
+    def __init__(self, values: Mapping[str, _ValueT]) -> None:
+        self._values = dict(values)
+
+    def __getitem__(self, key: str) -> _ValueT:
+        return self._values[key]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._values)
+
+    def __len__(self) -> int:
+        return len(self._values)
+
+    def __hash__(self) -> int:
+        return hash(frozenset(self._values))
+
+    def __repr__(self) -> str:
+        return repr(self._values)
+
+
 _FrozenMapping = Annotated[
     Mapping[str, _ValueT],
-    AfterValidator(MappingProxyType),
+    AfterValidator(_FrozenDict),
     WrapSerializer(lambda mapping, serialise: serialise(dict(mapping))),
     Field(validate_default=True),
 ]

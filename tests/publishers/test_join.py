@@ -15,10 +15,10 @@ from starlette.responses import PlainTextResponse, RedirectResponse
 
 import thidua
 from services.tools.runtime.proxy import serve_proxy
-from services.tools.setup.link import InvitationLink
 from tests.publishers.whole_site import CYCLE, WholeSite, members_only_site
 from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.cli import _join, app
+from thidua.client._invitation_link import InvitationLink
 from thidua.client.identity import find_identity
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import KeyRegisteredV2

@@ -5,10 +5,10 @@ from contextlib import contextmanager
 import httpx
 
 from services.tools.scenarios.format import read_scenario
-from services.tools.setup.link import InvitationLink
 from tests.support.paths import SEED
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.client._invitation import Link
+from thidua.client._invitation_link import InvitationLink
 from thidua.signing import possession_proof
 from thidua.testing.waiting import wait_until
 

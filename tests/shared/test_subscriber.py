@@ -209,4 +209,29 @@ def test_lines_that_a_pipes_reader_leaves_behind_are_not_delivered(monkeypatch):
         os.read(reading, len(b"one\n"))
         os.close(reading)
         with pytest.raises(BrokenPipeError):
-            _pipe.await_reader()
+            _pipe.await_reader(writing)
+
+
+@pytest.mark.skipif(
+    sys.platform != "linux", reason="only Linux tells a pipe's writer what is unread"
+)
+def test_a_pipes_cursor_passes_a_page_only_once_the_reader_has_taken_a_later_one(monkeypatch):
+    monkeypatch.setattr(_pipe, "_POLLS", 1)
+    reading, writing = os.pipe()
+    with os.fdopen(writing, "w") as pipe, os.fdopen(reading, "rb", buffering=0) as reader:
+        monkeypatch.setattr(sys, "stdout", pipe)
+        delivered = _pipe.DeliveredCursor("latest")
+
+        def saved_after(cursor, *lines, is_read=True):
+            _pipe.write_lines(lines)
+            if lines and is_read:
+                reader.read(100)
+            delivered.note_page(cursor, is_empty=not lines)
+            return delivered.cursor
+
+        assert saved_after("1") == "1"
+        assert saved_after("2", b"a") == "1"
+        assert saved_after("3") == "1"
+        assert saved_after("4", b"b", is_read=False) == "1"
+        assert saved_after("5", b"c") == "2"
+        assert saved_after("6", b"d") == "5"

@@ -9,9 +9,9 @@ from typer.testing import CliRunner
 
 from services.tools.backup.upgrading import upgrade
 from services.tools.setup.form import setup_app
-from services.tools.setup.link import InvitationLink
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.support.open_desk import AUTHORITY
+from thidua.client._invitation_link import InvitationLink
 
 WARNING = "may still change"
 

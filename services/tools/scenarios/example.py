@@ -25,10 +25,10 @@ from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.progress import Progress
 from services.tools.scenarios.results import describe_outcome, names_in
 from services.tools.setup.commands import PagesUnavailableError, publish_registry_event
-from services.tools.setup.link import InvitationLink
 from thidua._language import both, in_language
 from thidua.cli._terminal import preferred_language
 from thidua.cli.verify import EXIT_FAILS
+from thidua.client._invitation_link import InvitationLink
 from thidua.client.door_client import DoorClient
 from thidua.contracts.units import KeyRevoked
 from thidua.errors import RejectError

@@ -64,7 +64,7 @@ if TYPE_CHECKING:
 
     from services.tools.operations.health.problems import Problem
     from services.tools.runtime.processes import System
-    from services.tools.setup.link import InvitationLink
+    from thidua.client._invitation_link import InvitationLink
 
 CARETAKER: Final = "caretaker"
 DEFAULT_DATA: Final = Path("thidua-data")

@@ -28,8 +28,8 @@ from services.tools.setup.identity import (
     check_identity,
     complete_identity,
 )
-from services.tools.setup.link import InvitationLink
 from thidua._language import both
+from thidua.client._invitation_link import InvitationLink
 from thidua.errors import RejectError
 from thidua.service.settings import Settings
 

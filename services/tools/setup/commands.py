@@ -32,13 +32,14 @@ from services.tools.setup.identity import (
     check_identity,
     code_from_name,
 )
-from services.tools.setup.link import SETUP_PATH, InvitationLink
 from thidua._language import Message, both, concat, join
 from thidua._network import Transport
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
 from thidua.client._answers import NoVerdictError, naming_certificate, read_answer
+from thidua.client._invitation import SETUP_PATH
+from thidua.client._invitation_link import InvitationLink
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, _unreachable
 from thidua.client.identity import DEFAULT_URL

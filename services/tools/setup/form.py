@@ -37,9 +37,9 @@ from services.tools.setup.identity import (
     InvalidIdentityError,
     complete_identity,
 )
-from services.tools.setup.link import JOIN_PATH, SETUP_PATH
 from thidua._language import Language, in_language
 from thidua._release import development_warning
+from thidua.client._invitation import JOIN_PATH, SETUP_PATH
 from thidua.contracts.units import RecordingOfficeNamed
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 
     from starlette.requests import Request
 
-    from services.tools.setup.link import InvitationLink
+    from thidua.client._invitation_link import InvitationLink
 
 _HERE: Final = Path(__file__).parent
 _STYLESHEET: Final = Path(rendering.__file__).parent / "static" / "thidua.css"

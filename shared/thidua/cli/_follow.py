@@ -10,7 +10,7 @@ import typer
 
 from thidua._language import both
 from thidua.cli._help import command_help
-from thidua.cli._pipe import abandon_output, await_reader, write_lines
+from thidua.cli._pipe import DeliveredCursor, abandon_output, write_lines
 from thidua.cli.answers import Exit, fail, identity, note
 from thidua.client._cursor_file import CursorFile
 from thidua.client.feed import Feed, FeedFilter, _NoFeedVerdictError
@@ -121,13 +121,15 @@ def follow_events(
                 after = saved.read(after)
                 stack.enter_context(saved.claimed(note))
             feed = stack.enter_context(Feed(settings.url, proof=settings.proof()))
+            delivered = DeliveredCursor(after)
             for page in feed.pages(after, wanted=wanted, wait=not once, on_retry=note):
                 write_lines(event.to_json().encode() for event in page.events)
+                if saved is None:
+                    continue
                 # Saved after printing, so that an interrupted run repeats events instead of losing them.
-                if saved is not None and page.cursor != after:
-                    await_reader()
-                    saved.write(page.cursor)
-                after = page.cursor
+                delivered.note_page(page.cursor, is_empty=not page.events)
+                if delivered.cursor != after:
+                    saved.write(after := delivered.cursor)
     except BrokenPipeError:
         raise typer.Exit(abandon_output()) from None
     except _NoFeedVerdictError as error:

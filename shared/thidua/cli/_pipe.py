@@ -32,14 +32,35 @@ def write_lines(lines: Iterable[bytes]) -> None:
     sys.stdout.buffer.flush()
 
 
-def await_reader() -> None:
-    """If standard output is a pipe, give its reader a second to empty it. Raise ``BrokenPipeError`` if the reader exits first."""
-    has_left = False
-    # Standard output may have no descriptor, and only Linux tells a pipe's writer what is unread.
-    with suppress(OSError):
-        has_left = _has_reader_left(sys.stdout.fileno())
-    if has_left:
-        raise BrokenPipeError(errno.EPIPE, os.strerror(errno.EPIPE))
+class DeliveredCursor:
+    """
+    The cursor up to which the lines on standard output count as delivered.
+
+    A pipe acknowledges nothing. Only a reader that takes later lines shows that it has handled the earlier ones.
+    """
+
+    def __init__(self, cursor: str) -> None:
+        self.cursor = cursor
+        self._pipe = _output_pipe()
+        self._unread_after = cursor
+        self._has_written = False
+
+    def note_page(self, cursor: str, *, is_empty: bool) -> None:
+        """Note the written page that ends at *cursor*. Raise ``BrokenPipeError`` if the reader exits without taking it."""
+        self._has_written |= not is_empty
+        if self._pipe is None or not self._has_written:
+            self.cursor = self._unread_after = cursor
+        elif not is_empty and await_reader(self._pipe):
+            self.cursor, self._unread_after = self._unread_after, cursor
+
+
+def _output_pipe() -> int | None:
+    # Standard output may have no descriptor.
+    with suppress(OSError, AttributeError):
+        mode = os.fstat(sys.stdout.fileno()).st_mode
+        if stat.S_ISFIFO(mode) or stat.S_ISSOCK(mode):
+            return sys.stdout.fileno()
+    return None
 
 
 def abandon_output() -> int:
@@ -50,9 +71,11 @@ def abandon_output() -> int:
     return _EXIT_BROKEN_PIPE
 
 
-def _has_reader_left(pipe: int) -> bool:
+def await_reader(pipe: int) -> bool:
+    """Give the reader a second to empty the *pipe*, and return whether it did. Raise ``BrokenPipeError`` if it exits first."""
+    # Only Linux tells a pipe's writer what is unread.
     if sys.platform != "linux" or not stat.S_ISFIFO(os.fstat(pipe).st_mode):
-        return False
+        return True
     import fcntl  # noqa: PLC0415 - Windows lacks it
     import termios  # noqa: PLC0415 - as above
 
@@ -64,7 +87,7 @@ def _has_reader_left(pipe: int) -> bool:
     errors.register(pipe, select.POLLERR)
     for _ in range(_POLLS):
         if not has_unread_bytes():
-            return False
-        if errors.poll(_POLL_MS):
-            return has_unread_bytes()
+            return True
+        if errors.poll(_POLL_MS) and has_unread_bytes():
+            raise BrokenPipeError(errno.EPIPE, os.strerror(errno.EPIPE))
     return False

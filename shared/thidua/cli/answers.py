@@ -326,6 +326,7 @@ def document_of(item: Item) -> dict[str, Any]:
         "hash": item.event_hash,
         "answer": item.answer,
         **({} if item.correction is None else {"correction": item.correction}),
+        **({"repeat": True} if item.is_repeat else {}),
         **item.paper,
     }
 
@@ -348,6 +349,11 @@ def _line_of(item: Item) -> str:
         line += "\n\t" + both(
             "Đã được ghi từ trước; không cần làm gì thêm.",
             "Already recorded earlier; nothing more to do.",
+        )
+    elif item.is_repeat:
+        line += "\n\t" + both(
+            'Đây là kết quả của lần gửi trước. Muốn gửi thành sự kiện mới, hãy đặt "id" mới.',
+            'This is a repeat, with the earlier result. To send a new event, give it a new "id".',
         )
     if item.state in (State.REFUSED, State.STUCK):
         line += f"\n\t{answer.get('code')}: " + both(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import sys
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -290,7 +291,9 @@ def send_event(
             note(error)
         else:
             _note_delivery(client)
-    items: list[Item] = [client.outbox.item(item.n) for item in queued]
+    items: list[Item] = [
+        replace(client.outbox.item(item.n), is_repeat=item.is_repeat) for item in queued
+    ]
     show(
         {"events": [document_of(item) for item in items]},
         [_line_of(item) for item in items],

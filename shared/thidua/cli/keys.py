@@ -12,6 +12,7 @@ import typer
 from thidua._language import both, concat
 from thidua._ownership import copy_owner
 from thidua.cli._help import command_help
+from thidua.cli._invite import invite
 from thidua.cli._join import join
 from thidua.cli._key_leaks import leaked
 from thidua.cli.answers import (
@@ -47,8 +48,8 @@ if TYPE_CHECKING:
 
 app = typer.Typer(
     help=both(
-        "Tham gia theo giấy mời; đăng ký, thay khóa, báo lộ khóa.",
-        "Join by invitation; register, replace or report a key.",
+        "Mời, tham gia theo giấy mời; đăng ký, thay khóa, báo lộ khóa.",
+        "Invite or join; register, replace or report a key.",
     ),
     no_args_is_help=True,
 )
@@ -75,6 +76,7 @@ def write_new(path: Path, content: bytes) -> None:
         os.fsync(file.fileno())
 
 
+app.command("invite")(invite)
 app.command("join")(join)
 app.command("register")(register)
 app.command("leaked")(leaked)

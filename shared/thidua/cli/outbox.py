@@ -106,7 +106,7 @@ def list_outbox(
     """
     Gửi những gì chưa gửi.
 
-    Mã thoát 0: đã gửi hết; 3 hoặc 8: tất cả hoặc một số bị từ chối hay cần sửa; 7: còn sự kiện chưa gửi.
+    Mã thoát 0: đã gửi hết; 3 hoặc 8: tất cả hoặc một số bị từ chối hay cần sửa; 7: còn sự kiện chưa gửi, hoặc chưa đối chiếu được với sổ.
     """,
     examples=["thidua outbox flush --patience 60"],
 )
@@ -144,7 +144,8 @@ def flush_outbox(
     """
     Send all unsent events, in order.
 
-    Exit 0: all were sent; 3 or 8: all or some were refused or need correction; 7: some are still unsent.
+    Exit 0: all were sent; 3 or 8: all or some were refused or need correction; 7: some are still unsent,
+    or the outbox could not be compared with the log.
     """
     client = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
@@ -164,6 +165,7 @@ def flush_outbox(
             "refused": len(flushed.refused),
             "unsent": len(flushed.unsent),
             "held": flushed.held,
+            "uncompared": flushed.uncompared,
             **described,
             "events": [
                 {**document_of(item), "waited_seconds": waits.get(item.n)} for item in items
@@ -190,6 +192,16 @@ def flush_outbox(
             both(
                 "Chưa nối lại xong; hãy chạy lại với --adopt.",
                 "The repair is not finished; run it again with --adopt.",
+            )
+        )
+        code = Exit.UNAVAILABLE
+    if flushed.uncompared and code is Exit.GOOD:
+        for reason in dict.fromkeys(flushed.uncompared.values()):
+            note(reason)
+        note(
+            both(
+                "Chưa đối chiếu được hộp gửi với sổ, nên chưa biết sổ có thiếu sự kiện nào không. Hãy khắc phục rồi chạy lại.",
+                "The outbox could not be compared with the log, which may lack some of its events. Fix the cause, and flush again.",
             )
         )
         code = Exit.UNAVAILABLE

@@ -91,7 +91,7 @@ class AsyncClient:
         or not at all; repeat it with its ``event_id`` to get the result.
         """
         line = self._publishing
-        ticket = line.join()
+        ticket = object()
 
         def publish_in_order() -> Result:
             when_queued(partial(line.leave, ticket))
@@ -103,7 +103,7 @@ class AsyncClient:
                 line.leave(ticket)
 
         try:
-            return await self._run(publish_in_order)
+            return await Call(partial(line.join, ticket, self._workers)).run(publish_in_order)
         finally:
             line.leave(ticket)
 
@@ -180,7 +180,7 @@ class AsyncClient:
         kind: type[EventT],
         /,
         *,
-        after: str = ...,
+        after: str | int = ...,
         clusters: Collection[str] = ...,
         units: Collection[str] = ...,
         wait: bool = ...,
@@ -190,7 +190,7 @@ class AsyncClient:
     def follow(
         self,
         *types: type[EventData],
-        after: str = ...,
+        after: str | int = ...,
         clusters: Collection[str] = ...,
         units: Collection[str] = ...,
         wait: bool = ...,
@@ -199,7 +199,7 @@ class AsyncClient:
     async def follow(
         self,
         *types: type[EventData],
-        after: str = "0",
+        after: str | int = "0",
         clusters: Collection[str] = (),
         units: Collection[str] = (),
         wait: bool = True,

@@ -33,7 +33,13 @@ from thidua.client._trial import Trial, try_event
 from thidua.client._typed_reads import AsOf, DataT, Route, query_of
 from thidua.client._uploading import File, upload
 from thidua.client.door_client import DoorClient
-from thidua.client.feed import Feed, FeedEvent, FeedFilter, FeedUnavailableError
+from thidua.client.feed import (
+    Feed,
+    FeedEvent,
+    FeedFilter,
+    FeedUnavailableError,
+    UnreadableEventError,
+)
 from thidua.client.identity import NAMES, PROJECT_FILE, Identity, SettingValueError, find_identity
 from thidua.client.publisher_client import PublisherClient
 from thidua.client.uploads import EvidenceClient
@@ -174,7 +180,7 @@ class Client:
         Validate an event, store it in the outbox, send it and wait for the decision.
 
         A refusal or an outage is a result. A ``RejectError`` means that nothing was queued. Repeating a call
-        with its ``event_id`` is safe, and returns the current result. The other keywords are those of
+        is safe, and returns the first one's current result. The other keywords are those of
         ``PublisherClient.publish``.
         """
         _check_attributes("publish", attributes)
@@ -187,6 +193,7 @@ class Client:
                 earlier = sender.outbox._stored_answer(item.n)
             delay = _deliver(sender, item, deadline)
             result = self._note_result(sender, sender.outbox.item(item.n), delay)
+        result = replace(result, is_repeat=item.is_repeat)
         if isinstance(result, Refused) and result.receipt == earlier:
             return replace(result, reason=str(earlier_refusal_reason(result.receipt)))
         return result
@@ -268,7 +275,7 @@ class Client:
     def read_tasks(
         self, *, unit: str | None = None, lang: Literal["vi", "en"] = "vi"
     ) -> tuple[reads.Task, ...]:
-        """Return what a *unit*, by default this client's, must or may do now, the most urgent first."""
+        """Return what a *unit* or an authority, by default this client's, must or may do now, the most urgent first."""
         return self._read_typed(routes.TASKS, {"lang": lang}, unit=unit or self.unit)
 
     @_noting_remedy()
@@ -314,7 +321,7 @@ class Client:
         kind: type[EventT],
         /,
         *,
-        after: str = ...,
+        after: str | int = ...,
         clusters: Collection[str] = ...,
         units: Collection[str] = ...,
         wait: bool = ...,
@@ -324,7 +331,7 @@ class Client:
     def follow(
         self,
         *types: type[EventData],
-        after: str = ...,
+        after: str | int = ...,
         clusters: Collection[str] = ...,
         units: Collection[str] = ...,
         wait: bool = ...,
@@ -333,7 +340,7 @@ class Client:
     def follow(
         self,
         *types: type[EventData],
-        after: str = "0",
+        after: str | int = "0",
         clusters: Collection[str] = (),
         units: Collection[str] = (),
         wait: bool = True,
@@ -343,6 +350,8 @@ class Client:
 
         If *wait* is true, wait for new events and through outages, until the client is closed. Otherwise stop
         at the end of the feed, which an event reaches a moment after its receipt.
+
+        Raise ``UnreadableEventError`` for an event of *types* for which this release has no model.
         """
         wanted = FeedFilter([kind.word() for kind in types], clusters, units)
         with (
@@ -353,9 +362,12 @@ class Client:
             self._feeds.add(feed)
             on_cancellation(feed.close)
             try:
-                yield from feed.follow(
+                for event in feed.follow(
                     after, wanted=wanted, wait=wait, on_retry=_raise_if_untrusted
-                )
+                ):
+                    if types and not isinstance(event.data, EventData):
+                        raise UnreadableEventError(event)
+                    yield event
             finally:
                 self._feeds.discard(feed)
 
@@ -422,8 +434,8 @@ def _check_attributes(method: str, attributes: _Attributes) -> None:
             Code.SCHEMA_INVALID,
             "/id",
             '""',
-            "event_id đang trống; hãy điền mã, hoặc bỏ tham số này nếu mỗi lần gọi là một sự kiện mới",
-            "event_id is empty; give an ID, or omit it to make each call a new event",
+            "event_id đang trống; hãy điền mã, hoặc bỏ tham số này",
+            "event_id is empty; give an ID, or omit the argument",
         )
         raise FormFaultsError([fault])
 

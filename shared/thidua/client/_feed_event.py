@@ -84,6 +84,11 @@ class FeedEvent(BaseModel, Generic[DataT]):
         event._document = document
         return event
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        # Pickle cannot find a class such as FeedEvent[Any] by its name.
+        kind = self.__pydantic_generic_metadata__["origin"] or type(self)
+        return object.__new__, (kind,), self.__getstate__()
+
     @property
     def unit(self) -> str | None:
         """

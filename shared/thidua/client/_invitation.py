@@ -36,8 +36,11 @@ if TYPE_CHECKING:
     from thidua.client.client_proof import ClientProof
 
 JOIN_PATH: Final = "/tham-gia"
+SETUP_PATH: Final = "/cai-dat"
 _REFERENCE_DIGITS: Final = 16
-_LINK: Final = re.compile(rf"(https?://[^\s/#?@]+)(?:/en)?{JOIN_PATH}(?:\?[^\s#]*)?#([\w-]{{43}})")
+_LINK: Final = re.compile(
+    rf"(https?://[^\s/#?@]+)(?:/en)?(?:{JOIN_PATH}|{SETUP_PATH})(?:\?[^\s#]*)?#([\w-]{{43}})"
+)
 
 
 class InvitationError(RejectError):

@@ -22,7 +22,11 @@ EventId = str | int | uuid.UUID
 
 
 class Outgoing(NamedTuple):
-    """An unsigned event in JSON values. ``paper`` has the attributes of a recording on a unit's behalf."""
+    """
+    An unsigned event in JSON values. ``paper`` has the attributes of a recording on a unit's behalf.
+
+    If ``is_known_by_content``, the ID is random, so only the content can show that a call is a repeat.
+    """
 
     id: str
     type: str
@@ -30,6 +34,7 @@ class Outgoing(NamedTuple):
     data: dict[str, Any]
     correction: str | None
     paper: dict[str, str]
+    is_known_by_content: bool = False
 
     @classmethod
     def of(
@@ -39,11 +44,13 @@ class Outgoing(NamedTuple):
         data: object,
         *,
         event_id: EventId | None = None,
+        again: bool = False,
         correction: str | None = None,
         **paper: object,
     ) -> Outgoing:
         """Convert a program's values; raise ``FormFaultsError`` for one that has no JSON form."""
-        if event_id in (None, ""):
+        has_id = event_id not in (None, "")
+        if not has_id:
             event_id = uuid.uuid4()  # noqa: TID251 - a publisher's own ID
         values = _to_json(data, "/data")
         attributes = {
@@ -52,7 +59,8 @@ class Outgoing(NamedTuple):
             if value is not None
         }
         reason = _to_json(correction, "/correction")
-        return cls(str(event_id), full_type(wire_type, values), subject, values, reason, attributes)
+        name = full_type(wire_type, values)
+        return cls(str(event_id), name, subject, values, reason, attributes, not (has_id or again))
 
     def check(self) -> None:
         """Raise ``FormFaultsError`` for schema errors, or ``MalformedError`` for JSON that the door would not read."""

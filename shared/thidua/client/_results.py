@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class _Result:
     event_id: str
+    is_repeat: bool = field(default=False, kw_only=True, repr=False, compare=False)
+    """Whether the call repeated an earlier one, whose result this is."""
 
     def __bool__(self) -> bool:
         return isinstance(self, Recorded)

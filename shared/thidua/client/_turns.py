@@ -64,11 +64,17 @@ class Line:
         self._changed = threading.Condition()
         self._tickets: dict[object, None] = {}
 
-    def join(self) -> object:
-        ticket = object()
+    def join(
+        self, ticket: object, workers: Workers, function: Callable[[], ResultT]
+    ) -> Future[ResultT]:
+        """
+        Add *ticket*, and have *workers* call the *function* that waits for it.
+
+        Both get the same order. Otherwise all the workers could wait for a ticket whose function is behind them.
+        """
         with self._changed:
             self._tickets[ticket] = None
-        return ticket
+            return workers.start(function)
 
     def wait(self, ticket: object) -> None:
         """Block until *ticket* is the first, or has left."""

@@ -39,6 +39,7 @@ __all__ = [
     "FeedUnavailableError",
     "GapFiller",
     "HistoryLostError",
+    "UnreadableEventError",
     "of_type",
 ]
 
@@ -72,6 +73,20 @@ class HistoryLostError(StopError):
         )
         self.cursor = cursor
         self.position = position
+
+
+class UnreadableEventError(StopError):
+    """An event of a wanted type does not fit this release's model. ``event`` has its data as a dictionary."""
+
+    remedy = both(
+        "Hãy cài bản thư viện mới hơn, hoặc tự xử lý error.event rồi đọc tiếp sau error.event.cursor.",
+        "Install a newer release of the library, or handle error.event yourself and follow on after error.event.cursor.",
+    )
+
+    def __init__(self, event: FeedEvent[Any]) -> None:
+        fault = both("không có mẫu phù hợp cho sự kiện này", "no model fits this event")
+        super().__init__(f"{event.position} {event.type}: " + fault)
+        self.event = event
 
 
 class FeedUnavailableError(RetryError):
@@ -190,17 +205,23 @@ class Feed:
         self._polls.close()
 
     def page(
-        self, after: str = "0", *, wanted: FeedFilter = _EVERYTHING, limit: int = 100, wait: int = 0
+        self,
+        after: str | int = "0",
+        *,
+        wanted: FeedFilter = _EVERYTHING,
+        limit: int = 100,
+        wait: int = 0,
     ) -> FeedPage:
         """
         Fetch the events after a cursor, a position or ``latest``, waiting up to *wait* seconds for the first.
 
         Raise :class:`HistoryLostError`, :class:`FeedRequestError` or :class:`FeedUnavailableError`.
         """
+        after = str(after)
         if after.isdecimal():
             self._trail.forget_after(int(after))
         try:
-            page = self._fetch(after, wanted, limit, wait)
+            page = self._fetch_unless_lost(after, wanted, limit, wait)
         except HistoryLostError as error:
             # The caller asks again later, and then meets any outage itself.
             with suppress(ThiduaError):
@@ -209,6 +230,24 @@ class Feed:
         self._trail.add(after)
         self._trail.add(page.cursor)
         return page
+
+    def _fetch_unless_lost(self, after: str, wanted: FeedFilter, limit: int, wait: int) -> FeedPage:
+        try:
+            return self._fetch(after, wanted, limit, wait)
+        except FeedUnavailableError as error:
+            # The feed asks to wait for any position beyond the archive. Only the door knows where the log ends.
+            if error.seconds and after.isdecimal() and self._ends_before(int(after)):
+                raise HistoryLostError(after) from None
+            raise
+
+    def _ends_before(self, position: int) -> bool:
+        """Return whether the log is known to have fewer entries than *position*."""
+        try:
+            response = self._polls.get("/v1/status", httpx.QueryParams(), _TIMEOUT_SECONDS)
+            status = read_answer(response, has_fields("position"))
+        except (httpx.HTTPError, NoVerdictError):
+            return False
+        return response.is_success and status["position"] < position
 
     def _find_surviving_position(self, lost: str) -> int | None:
         """Return the lowest position to which a restore has returned, of those that may have taken the cursor *lost*."""
@@ -274,7 +313,7 @@ class Feed:
 
     def follow(
         self,
-        after: str = "0",
+        after: str | int = "0",
         *,
         wanted: FeedFilter = _EVERYTHING,
         wait: bool = True,
@@ -295,7 +334,7 @@ class Feed:
 
     def pages(
         self,
-        after: str = "0",
+        after: str | int = "0",
         *,
         wanted: FeedFilter = _EVERYTHING,
         wait: bool = True,

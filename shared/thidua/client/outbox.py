@@ -24,6 +24,7 @@ from thidua._ownership import create_for_folder_owner
 from thidua.client._call import stop_if_cancelled
 from thidua.client._holds import is_signer_fault
 from thidua.client._outgoing import Outgoing
+from thidua.client._repeats import latest_about_item
 from thidua.client.door_client import NoTypeError
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
 from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
@@ -239,6 +240,8 @@ class Outbox:
                     item = _insert_item(connection, event, service, text, time)
                 elif again and item.state is State.DROPPED:
                     item = _reopen_item(connection, item)
+                else:
+                    item = replace(item, is_repeat=True)
                 items.append(item)
         return items
 
@@ -496,15 +499,20 @@ def _encode_data(event: Outgoing) -> str:
 
 
 def _find_repeat(connection: sqlite3.Connection, event: Outgoing, text: str) -> Item | None:
-    """Return the stored item with the event's ID and content; raise ``IdUsedError`` if other content has the ID."""
-    [number] = connection.execute("SELECT max(n) FROM events WHERE id = ?", (event.id,)).fetchone()
+    """Return the stored item that *event* repeats; raise ``IdUsedError`` if other content has its ID."""
+    if event.is_known_by_content:
+        number = latest_about_item(connection, event)
+    else:
+        [number] = connection.execute(
+            "SELECT max(n) FROM events WHERE id = ?", (event.id,)
+        ).fetchone()
     if number is None:
         return None
     item = _load_item(connection, number)
     has_same_attributes = item.correction == event.correction and item.paper == event.paper
     if has_same_attributes and item.says(event.type, event.subject, json.loads(text)):
         return item
-    if item.state is not State.DROPPED:
+    if item.id == event.id and item.state is not State.DROPPED:
         raise IdUsedError(event.id)
     return None
 

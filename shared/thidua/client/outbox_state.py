@@ -96,6 +96,8 @@ class Item:
     """The envelope attributes ``onbehalfof``, ``document`` and ``stated``, as far as the event has them."""
     blocked_by: str | None = field(default=None, compare=False)
     """In the result of ``publish``: the ID of a rejected event behind which this one waits."""
+    is_repeat: bool = field(default=False, compare=False)
+    """In the result of ``publish`` or ``queue``: whether the call repeated an earlier one, and so queued nothing."""
 
     @property
     def is_unsent(self) -> bool:

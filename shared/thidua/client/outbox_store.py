@@ -47,8 +47,9 @@ _LATER_TABLES: Final = """
 CREATE TABLE IF NOT EXISTS receipts (jws TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS checkpoints (origin TEXT PRIMARY KEY, note TEXT NOT NULL);
 CREATE TABLE IF NOT EXISTS stalled_services (service TEXT PRIMARY KEY);
+CREATE INDEX IF NOT EXISTS events_by_type ON events (subject, type);
 """
-"""The tables that an outbox of an earlier release may lack. That release ignores them."""
+"""The tables and indexes that an outbox of an earlier release may lack. That release ignores them."""
 _SCHEMA: Final = f"""
 CREATE TABLE events (
   n INTEGER PRIMARY KEY, id TEXT NOT NULL, type TEXT NOT NULL, subject TEXT NOT NULL, data TEXT NOT NULL, time TEXT NOT NULL,

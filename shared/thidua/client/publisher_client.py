@@ -30,7 +30,7 @@ from thidua.client.outbox_state import IN_LOG
 from thidua.contracts import SERVICES, EventData
 from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
-from thidua.errors import RetryError, StopError
+from thidua.errors import RetryError, StopError, ThiduaError
 from thidua.journal import LockedError
 from thidua.refusals import Code, problem
 from thidua.signing.base64url import encode_base64url
@@ -79,6 +79,8 @@ class Flushed:
     settled: tuple[Item, ...]
     unsent: tuple[Item, ...]
     held: dict[str, str]
+    uncompared: dict[str, str] = field(default_factory=dict)
+    """Why a service's earlier events could not be found in the log. Unless this is empty, some may be lost."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "held", {name: str(why) for name, why in self.held.items()})
@@ -202,8 +204,8 @@ class PublisherClient:
 
         *data* may be a model or hold models, decimals, dates and UUIDs. Accents are composed (NFC).
 
-        Pass an ``event_id`` if the program may be killed: publishing the same id again is idempotent. A
-        dropped event stays dropped unless *again* is true. Raises ``FormFaultsError`` with all schema errors
+        Publishing the same ``event_id`` again is idempotent. Without one, so is repeating the outbox's latest
+        event about an item. *again* makes that a new event, and sends a dropped one after all. Raises ``FormFaultsError`` with all schema errors
         before anything is queued (unless ``check=False``), and ``IdUsedError`` for a known id with different
         content. To correct an earlier event, publish it again and give the reason as *correction*. To enter a
         paper document on behalf of another unit, which needs the authority's permission, pass *onbehalfof*,
@@ -225,7 +227,7 @@ class PublisherClient:
             RetryError
         ):  # The event stays queued: another process is sending, or the door does not answer.
             self._send_once(item.service)
-        item = self.outbox.item(item.n)
+        item = replace(self.outbox.item(item.n), is_repeat=item.is_repeat)
         if (blocker := self.outbox._blocker_of(item)) is not None:
             return replace(item, blocked_by=blocker.id)
         return item
@@ -250,6 +252,7 @@ class PublisherClient:
             subject,
             data,
             event_id=event_id,
+            again=again,
             correction=correction,
             onbehalfof=onbehalfof,
             document=document,
@@ -257,23 +260,13 @@ class PublisherClient:
         )
         if check:
             event.check()
-        item = self.outbox.queue(
-            event.type,
-            event.subject,
-            event.data,
-            event_id=event.id,
-            time=self.now(),
-            correction=event.correction,
-            paper=event.paper,
-        )
-        if item.state is State.DROPPED and again:
-            return self.outbox.reopen(item.n)
-        return self.confirmed(item)
+        [item] = self._queue_all([event], again=again)
+        return item
 
-    def _queue_all(self, events: Sequence[Outgoing]) -> list[Item]:
-        """Queue all of the validated *events*, also those that were dropped, or raise an error and queue none."""
-        items = self.outbox._queue_all(events, self.now(), again=True)
-        return [self.confirmed(item) for item in items]
+    def _queue_all(self, events: Sequence[Outgoing], *, again: bool = True) -> list[Item]:
+        """Queue all of the validated *events*, or raise an error and queue none. With *again*, a dropped one is queued again."""
+        items = self.outbox._queue_all(events, self.now(), again=again)
+        return [replace(self.confirmed(item), is_repeat=item.is_repeat) for item in items]
 
     def confirmed(self, item: Item) -> Item:
         """
@@ -320,17 +313,26 @@ class PublisherClient:
         service's chain then continues after the key's last event in the log.
         """
         deadline = self.clock() + patience
-        with self._sending(deadline):
-            self._requeue_lost_events()
-            waiting = [item.n for item in self.outbox.unsent]
-            progress = self._send_round(adopt=adopt)
-        settled = self._keep_sending(progress, SERVICES, deadline, adopt=adopt)
+        backoff = pauses(self.chance, self.longest_pause)
+        numbers: list[int] = []
+        while True:
+            with self._sending(deadline):
+                errors = self._requeue_lost_events(adopt=adopt)
+                waiting = [item.n for item in self.outbox.unsent]
+                progress = self._send_round(adopt=adopt)
+            numbers += [*self._keep_sending(progress, SERVICES, deadline, adopt=adopt), *waiting]
+            pause = next(backoff)
+            may_pass = any(isinstance(error, RetryError) for error in errors.values())
+            if not may_pass or self.clock() + pause > deadline:
+                break
+            self.sleep(pause)
         # Another worker may have delivered some events between the rounds.
-        items = map(self.outbox.item, dict.fromkeys([*settled, *waiting]))
+        items = map(self.outbox.item, dict.fromkeys(numbers))
         return Flushed(
             tuple(item for item in items if item.state in IN_LOG),
             tuple(self.outbox.unsent),
             {service: hold.summary for service, hold in self._held.items()},
+            {service: message_of(error) for service, error in errors.items()},
         )
 
     @contextmanager
@@ -349,23 +351,36 @@ class PublisherClient:
                 self.publisher = self._find_successor(self.publisher)
             yield
 
-    def _requeue_lost_events(self) -> None:
+    def _requeue_lost_events(self, *, adopt: bool) -> dict[str, ThiduaError]:
         """
-        Mark as unsent the outbox's events that the log has lost in a restore.
+        Mark as unsent the outbox's events that the log has lost in a restore. Return what prevented that, by service.
 
         This covers the services that have no unsent events, because sending checks only those that do.
         """
+        errors: dict[str, ThiduaError] = {}
+        for service in sorted(set(SERVICES) - set(self.outbox.services)):
+            try:
+                self._compare_chain(service)
+            except ForkedError as error:
+                if not adopt:
+                    errors[service] = error
+            except RetryError as error:
+                # The other requests would only wait as long again.
+                return errors | {service: error}
+        return errors
+
+    def _compare_chain(self, service: str) -> None:
         kid = self.publisher.kid
-        # If the door does not answer, the next flush checks again.
-        with suppress(RetryError):
-            for service in sorted(set(SERVICES) - set(self.outbox.services)):
-                if known_seq := self.outbox.head(kid, service).seq:
-                    log_head = self.door.head(kid, service)
-                    if log_head.seq < known_seq and self._is_last_event_signed_by_this_outbox(
-                        log_head, kid, service
-                    ):
-                        self._confirmed_chains.clear()
-                        self.outbox.lost(kid, service, log_head)
+        known = self.outbox.head(kid, service)
+        if not known.seq or (log_head := self.door.head(kid, service)) == known:
+            return
+        if log_head.seq < known.seq and self._is_last_event_signed_by_this_outbox(
+            log_head, kid, service
+        ):
+            self._confirmed_chains.clear()
+            self.outbox.lost(kid, service, log_head)
+        elif self._fetch_receipt(known.hash) is None:
+            raise ForkedError(kid, service, known, log_head)
 
     def _send_once(self, service: str) -> None:
         """Send the unsent events and wait for *service* to decide; raise ``LockedError`` if another process is sending."""

@@ -22,6 +22,7 @@ from thidua.testing._feed_events import DataT, feed_event
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
+    from thidua.client._results import Result
     from thidua.client.feed import FeedEvent
     from thidua.contracts import EventData
 
@@ -57,6 +58,13 @@ class FakeClient(Client):
     def recorded(self) -> list[FeedEvent[Any]]:
         """This client's recorded events in order, each with its ``id``, ``subject`` and ``data``."""
         return list(self._site.recorded)
+
+    def publish(
+        self, event: EventData, subject: str, *, again: bool = False, **attributes: Any
+    ) -> Result:
+        """Do what the real client does. After :meth:`refuse_next`, a call without an ID is never a repeat."""
+        is_awaited = bool(self._site.refusals) and attributes.get("event_id") is None
+        return super().publish(event, subject, again=again or is_awaited, **attributes)
 
     def refuse_next(self, code: Code | str, **facts: object) -> None:
         """Refuse the next event that is sent, and any trial before it. Raise ``ValueError`` for an unknown code."""

@@ -5,13 +5,13 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from services.tools.setup.link import InvitationLink
 from tests.portal.features.conference.hall import signed_in
 from tests.portal.features.workspace.grid_page import finish
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, scores
 from tests.portal.site.screens import OFF_SCREEN
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
 from tests.shared.browser.actions import follow
+from thidua.client._invitation_link import InvitationLink
 from thidua.contracts import scoring as s
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]

@@ -3,6 +3,7 @@
 import asyncio
 import shutil
 
+import httpx
 import pytest
 
 import thidua
@@ -11,7 +12,9 @@ from tests.tools.backup.houses import CYCLE
 from tests.tools.serve.recovery import record, root_publisher
 from tests.tools.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
 from tests.tools.serve.running import Served, succeeded
+from thidua.client.feed import Feed
 from thidua.client.identity import Identity
+from thidua.refusals import problem
 from thidua.testing.waiting import until
 
 YEAR = "BO/CUM/2026"
@@ -135,3 +138,31 @@ async def test_the_manuals_example_follows_through_a_real_restore(tmp_path):
 
             await until(lambda: [*reports] == [kept, later], lambda: reports)
             following.cancel()
+
+
+@pytest.mark.parametrize(("end", "error"), [(6, thidua.HistoryLostError), (7, thidua.RetryError)])
+def test_a_position_that_is_not_archived_is_lost_only_if_the_log_lacks_it(end, error):
+    def site(request):
+        if request.url.path == "/v1/status":
+            return httpx.Response(200, json={"position": end})
+        busy = problem(thidua.Code.BUSY, {"seconds": 1})
+        return httpx.Response(503, json=busy, headers={"retry-after": "1"})
+
+    with (
+        Feed("http://thidua.invalid", transport=httpx.MockTransport(site)) as feed,
+        pytest.raises(error),
+    ):
+        feed.page(7)
+
+
+def test_a_flush_says_whether_it_has_compared_the_outbox_with_the_log():
+    fake = thidua.testing.FakeClient()
+    assert fake.publish(REPORT, YEAR)
+    fake.restore(0)
+
+    with fake._open_sender(10) as sender:
+        with fake.outage():
+            assert list(sender.flush().uncompared) == ["units"]
+        flushed = sender.flush()
+
+    assert (flushed.uncompared, len(flushed.recorded)) == ({}, 1)

@@ -18,7 +18,6 @@ from typer.testing import CliRunner
 from services.archive.check_results import read_checks
 from services.archive.integrity import read_integrity_problems
 from services.tools.operations.founding.new_log import write_genesis_record
-from services.tools.setup.link import InvitationLink
 from tests.audit.clock_ahead import ClockAhead
 from tests.door.evidence.signed_files import ROOT, revocation_list, signed
 from tests.support.clock import LAST_YEAR, real_now
@@ -27,6 +26,7 @@ from tests.tools.serve.recovery import record, record_new_unit, recovered, root_
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, entry, succeeded, thidua
 from thidua.cli.app import app
 from thidua.client._access import read_token_digest
+from thidua.client._invitation_link import InvitationLink
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import to_ms
 from thidua.contracts.envelope import Seen

@@ -73,19 +73,15 @@ def agenda_api(site: Site) -> APIRouter:
     """Return the routes for a unit's tasks and calendar."""
     routes = APIRouter()
 
-    def build_request_for_unit(code: str, language: str, read: ReadSnapshot) -> DeskRequest:
-        request = DeskPages(
-            site.read_models, site.renderer, site.live, language
-        ).build_request_context(code, read)
-        if not request.source.startswith("/units/"):
-            raise NotFoundError(code)
-        return request
+    def build_request(code: str, language: str, read: ReadSnapshot) -> DeskRequest:
+        pages = DeskPages(site.read_models, site.renderer, site.live, language)
+        return pages.build_request_context(code, read)
 
     @routes.get("/units/{code}/tasks", summary="Việc của một đơn vị / a unit's tasks")
     def tasks(code: given.Code, language: Language = "vi") -> Answer[list[UnitTask]]:
-        """List what a unit must or may submit now, in all of its clusters, the most urgent first."""
+        """List what a unit or an authority must or may submit now, in all of its clusters, the most urgent first."""
         with site.read_models.open_snapshot() as read:
-            request = build_request_for_unit(code, language, read)
+            request = build_request(code, language, read)
             available = [task for view in current_cycle_views(request) for task in view.tasks]
             for subject in registries_and_cycles_of_unit(request):
                 if not parse_subject(subject).is_cycle:
@@ -106,7 +102,9 @@ def agenda_api(site: Site) -> APIRouter:
         is_tls = "https" in (http.url.scheme, http.headers.get("x-forwarded-proto"))
         origin = f"{'https' if is_tls else 'http'}://{http.url.netloc}"
         with site.read_models.open_snapshot() as read:
-            request = build_request_for_unit(code, language, read)
+            request = build_request(code, language, read)
+            if not request.source.startswith("/units/"):
+                raise NotFoundError(code)
             words, ledger = request.formatter, request.ledger
             content = write_calendar(
                 f"{words.t('Thi đua', 'Emulation')}: {words.name(code)}",

@@ -22,6 +22,7 @@ from services.portal.features.registry.registry_tables import matching_units
 from services.reporting.projections.keys.invitations import find_invitations, invitations
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
+from thidua.client._invitation import SETUP_PATH
 from thidua.clock import format_instant, local_day
 from thidua.contracts.units import InvitationIssued
 
@@ -34,7 +35,6 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 JOIN_PATH: Final = "/tham-gia"
-SETUP_PATH: Final = "/cai-dat"
 """The path of the set-up link, which becomes the first user's invitation once the log exists."""
 _NO_STORE: Final = {"cache-control": "no-store"}
 _INVITEES_PER_PAGE: Final = 100

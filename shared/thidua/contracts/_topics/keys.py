@@ -167,6 +167,7 @@ class InvitationIssued(RegistryEvent):
             name="mời tham gia",
             vi="{who} lập giấy mời cho {owner}",
             en="{who} issued an invitation for {owner}",
+            labels={"days": FieldWords("Có hiệu lực trong (ngày)", "Valid for (days)")},
             remedy=Remedy(
                 superseded_by=(InvitationRevoked,),
                 until=Bilingual("Đến khi khóa mới có hiệu lực.", "Until the new key takes effect."),

@@ -7,7 +7,6 @@ import re
 import pytest
 
 from services.portal.core.rendering.navigation import CYCLE_PAGES
-from services.tools.setup.link import InvitationLink
 from tests.portal.features.conference.hall import PLEDGE
 from tests.portal.features.hand_over.elected import NEXT, after_conference
 from tests.portal.features.hand_over.secretary import secretary
@@ -15,6 +14,7 @@ from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import CYCLE, KEEPS_VERSION, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.support.clock import LAST_YEAR
+from thidua.client._invitation_link import InvitationLink
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
 

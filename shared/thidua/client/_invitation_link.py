@@ -11,13 +11,11 @@ from typing import Final
 
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from thidua.client._invitation import reference_of
+from thidua.client._invitation import JOIN_PATH, reference_of
 from thidua.contracts.units import InvitationIssued
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.signing.base64url import encode_base64url
 
-SETUP_PATH: Final = "/cai-dat"
-JOIN_PATH: Final = "/tham-gia"
 _SCALAR_BYTES: Final = 32
 
 
