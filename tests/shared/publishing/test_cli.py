@@ -107,7 +107,7 @@ def test_send_prints_what_became_of_it_and_the_outbox_is_empty(desk: Desk) -> No
     assert (event["state"], event["answer"]["position"]) == ("recorded", 1)
     assert desk.run("outbox", "list", "--json").document["unsent"] == 0
     again = desk.run("event", "send", desk.event(), "--json")
-    assert again.document == told.document
+    assert again.document["events"] == [event | {"repeat": True}]
     assert len(desk.door.log) == 1
 
 
@@ -547,7 +547,9 @@ def test_decomposed_accents_in_an_event_file_are_composed_before_signing(desk):
 
     first = desk.run("event", "send", file("Hoa\u0300"), "--json")
     assert first.code == 0
-    assert desk.run("event", "send", file("Hoà"), "--json").document == first.document
+    [event] = first.document["events"]
+    again = desk.run("event", "send", file("Hoà"), "--json")
+    assert again.document["events"] == [event | {"repeat": True}]
 
 
 def test_send_gives_its_answer_first_only_in_one_language(desk, monkeypatch):

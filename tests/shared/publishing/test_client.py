@@ -131,7 +131,7 @@ def test_the_fake_client_ignores_the_real_settings(desk, monkeypatch):
     before = set(desk.folder.rglob("*"))
     client = thidua.testing.FakeClient()
     with client.outage():
-        assert not any(client.publish(report(), SUBJECT) for _ in range(2))
+        assert not any(client.publish(report(), SUBJECT, again=True) for _ in range(2))
     client.refuse_next("DEADLINE_PASSED")
     assert client.dry_run(report(), SUBJECT).code == "DEADLINE_PASSED"
     assert [result.state for result in client.flush()] == ["refused", "recorded"]
@@ -183,7 +183,7 @@ def test_a_read_stays_on_the_site():
 def test_the_released_client_still_takes_an_empty_id_for_none():
     event = report()
     with thidua.testing.FakeClient()._open_sender(10) as sender:
-        items = [sender.publish(event.TYPE, SUBJECT, event, event_id="") for _ in range(2)]
+        items = [sender.publish(event.TYPE, SUBJECT, event, event_id="", again=True) for _ in range(2)]
     assert [item.answer["position"] for item in items] == [1, 2]
 
 

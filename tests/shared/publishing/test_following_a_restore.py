@@ -158,7 +158,7 @@ def test_a_position_that_is_not_archived_is_lost_only_if_the_log_lacks_it(end, e
 def test_a_flush_says_whether_it_has_compared_the_outbox_with_the_log():
     fake = thidua.testing.FakeClient()
     assert fake.publish(REPORT, YEAR)
-    fake.restore(0)
+    fake.restore(0, declared=False)
 
     with fake._open_sender(10) as sender:
         with fake.outage():
