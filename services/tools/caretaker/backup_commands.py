@@ -262,7 +262,7 @@ def delete_series(
 
 
 @app.command("copy-keys")
-@command_help("Sao khóa và thiết lập ra một thư mục mới, có mã hóa, rồi kiểm tra bản sao.")
+@command_help("Tạo bản sao có mã hóa của khóa và thiết lập.")
 def copy_keys(
     folder: Annotated[
         Path,
@@ -299,7 +299,7 @@ def copy_keys(
     is_plain: PlainKeys = False,
     _encrypt: Annotated[bool, typer.Option("--encrypt", hidden=True)] = False,
 ) -> None:
-    """Copy the keys and the settings to a new folder, encrypted (OpenPGP), and check the copy."""
+    """Write an encrypted copy of the keys and settings."""
     _refuse_placeholder(folder)
     place = None if place is None else parse_place(place)
     with exit_on_error():

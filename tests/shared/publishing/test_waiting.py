@@ -89,7 +89,7 @@ def test_a_flush_says_how_long_each_event_had_waited(desk):
         with thidua.connect()._open_sender(10) as sender:
             earlier = sender.now() - timedelta(days=2, hours=3)
             sender.now = lambda: earlier
-            sender.queue(REPORT.TYPE, SUBJECT, REPORT)
+            sender.queue(REPORT.TYPE, SUBJECT, REPORT, again=True)
 
     queue_old_report()
     assert [result.waited.days for result in thidua.connect().flush()] == [2]
