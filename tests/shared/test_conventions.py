@@ -180,6 +180,7 @@ CLOCK_READERS = {
 ABOUT_THIS_YEAR = {
     "portal/features/home/test_homes.py",
     "portal/features/registry/test_pickers.py",
+    "portal/features/rulebook/test_newest_rules.py",
     "portal/journeys/test_first_afternoon.py",
     "portal/journeys/test_live_conference.py",
     "system/test_real_log.py",

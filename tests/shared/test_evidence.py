@@ -93,11 +93,11 @@ def test_no_payload_whatever_is_another_error_than_the_named_one(payload: bytes)
         heard(header, DownloadStatement)
 
 
-def test_a_file_is_said_of_by_its_hash_and_own_name(tmp_path: Path) -> None:
+def test_a_file_is_said_of_by_its_hash_and_a_neutral_name(tmp_path: Path) -> None:
     path = tmp_path / "bao-cao.pdf"
     path.write_bytes(b"abc")
     said = upload_of(path, aud="so.test/p0", unit="LCA", subject="BVHTTDL/BGPB/2021", exp=1)
-    assert (said.name, said.size) == ("bao-cao.pdf", 3)
+    assert (said.name, said.size) == ("ba7816bf.pdf", 3)
     assert said.hash == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
 
 
