@@ -5,6 +5,8 @@ BIN := $(VENV)/bin
 ARGS ?=
 STAMP := $(VENV)/.made-from
 LOCK := requirements/dev.lock
+# Outside the checkout, where git clean would delete it, unless the data is already there.
+RUN_DATA := $(or $(THIDUA_DATA),$(wildcard thidua-data),$(or $(XDG_DATA_HOME),$(HOME)/.local/share)/thidua/development)
 MAKEFLAGS += --no-print-directory
 # Keep the files of a folder in order, so that each worker builds their shared fixtures only once.
 WORKERS := -n auto --maxprocesses 4 --dist loadfile --no-loadscope-reorder
@@ -40,7 +42,7 @@ require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: a
 
 help:
 	@echo "make demo             play the example year and serve it on http://127.0.0.1:8080"
-	@echo "make run              run the whole system on this machine, with its data in thidua-data/"
+	@echo "make run              run the whole system on this machine, with its data in $(RUN_DATA)"
 	@echo "deploy/example        play the example year on a Docker Compose stack of its own (--remove deletes it)"
 	@echo "make up               start the Docker Compose stack in deploy/"
 	@echo "make status           check the stack's health (exit 0 if healthy)"
@@ -92,7 +94,7 @@ demo: server
 	@$(BIN)/thidua demo $(ARGS)
 
 run: server
-	@$(BIN)/thidua serve $(ARGS)
+	@$(BIN)/thidua serve --data "$(RUN_DATA)" $(ARGS)
 
 # The order of a set of strings is fixed too, so that a run can be repeated exactly.
 test: $(STAMP)

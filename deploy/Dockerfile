@@ -38,6 +38,8 @@ RUN useradd --uid 10001 --user-group --no-create-home --home-dir /nonexistent --
  && install --directory --owner 10001 --group 10001 --mode 0700 /archive /evidence /notifications /alerts /vault \
  && ln --symbolic /run/secrets/store_authorities.pem /store_authorities.pem
 COPY --from=build /opt/thidua /opt/thidua
+# A start compares these with the checkout's, to refuse an outdated image.
+COPY deploy/compose.yaml deploy/Dockerfile /built-from/
 ENV PATH=/opt/thidua/bin:$PATH PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1
 ARG VERSION SOURCE LICENCE
 LABEL org.opencontainers.image.title="thidua" org.opencontainers.image.version="$VERSION" \

@@ -7,7 +7,7 @@ services:
   redis:
     entrypoint: [/etc/thidua-redis/start, /etc/thidua-hosts/start-redis]
     environment: *hosts
-    volumes: ["./hosts:/etc/thidua-hosts:ro", "${THIDUA_SECRETS:-./secrets}/mounts/replication:/run/replication:ro"]
+    volumes: ["./hosts:/etc/thidua-hosts:ro,z", "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/replication:/run/replication:ro,z"]
     ports: ["${THIDUA_HOST_ADDRESS}:6379:6379"]
     depends_on:
       sentinel: {condition: service_healthy}

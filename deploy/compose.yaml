@@ -1,7 +1,10 @@
 # The whole stack on one machine. Start it with `make up` or `docker compose up` at the repository's root; docs/settings.md describes each setting.
 # Only the site, the door and the voting page are published, and only on the loopback address. With the `tls` profile,
 # only the proxy is published.
+# What cannot be rebuilt is in the data folder, which neither Git nor Docker deletes. `z` labels a mount for SELinux.
 name: thidua
+
+x-archive: &archive ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:ro,z
 
 # A starting container is not called unhealthy for this long, because a busy machine or a long log can take minutes.
 x-patience: &patience ${THIDUA_UP_SECONDS:-900}s
@@ -122,7 +125,10 @@ services:
       - "yes"
       - --latency-monitor-threshold
       - "100"
-    volumes: ["redis-data:/data", "./redis:/etc/thidua-redis:ro", "${THIDUA_SECRETS:-./secrets}/mounts/redis:/run/secrets:ro"]
+    volumes:
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/data:z
+      - ./redis:/etc/thidua-redis:ro,z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/redis:/run/secrets:ro,z
     depends_on: &provisioned
       provision: {condition: service_completed_successfully}
     networks: [backend]
@@ -147,8 +153,8 @@ services:
     entrypoint: [/etc/thidua-hosts/start-sentinel]
     volumes:
       - sentinel-data:/data
-      - ./hosts:/etc/thidua-hosts:ro
-      - ${THIDUA_SECRETS:-./secrets}/mounts/replication:/run/replication:ro
+      - ./hosts:/etc/thidua-hosts:ro,z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/replication:/run/replication:ro,z
     depends_on: *provisioned
     networks: [backend]
     mem_limit: 64m
@@ -189,9 +195,9 @@ services:
       - log_lock_waits=on
     volumes:
       - postgres-17-data:/var/lib/postgresql/data
-      - ${THIDUA_SECRETS:-./secrets}/mounts/postgres:/run/secrets:ro
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/postgres:/run/secrets:ro,z
       # The first start creates the roles and the read-model database; the projector creates the tables.
-      - ${THIDUA_SECRETS:-./secrets}/mounts/postgres-init:/docker-entrypoint-initdb.d:ro
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/postgres-init:/docker-entrypoint-initdb.d:ro,z
     depends_on: *provisioned
     tmpfs: ["/tmp:size=64m,mode=1777", "/run/postgresql:size=1m,mode=3777,uid=999,gid=999"]
     networks: [database]
@@ -232,9 +238,9 @@ services:
       THIDUA_FOUNDED_AT: ${THIDUA_FOUNDED_AT:-}
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
     volumes:
-      - archive:/archive:ro
-      - ${THIDUA_SECRETS:-./secrets}/founding:/founding
-      - ${THIDUA_SECRETS:-./secrets}/mounts/init:/run/secrets:ro
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/founding:/founding:z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/init:/run/secrets:ro,z
     networks: [backend, setup]
     depends_on:
       <<: *provisioned
@@ -266,7 +272,10 @@ services:
       THIDUA_TRACE_SHARE: ${THIDUA_TRACE_SHARE:-1}
       THIDUA_CLIENT_SUBJECT_HEADER: ${THIDUA_CLIENT_SUBJECT_HEADER:-}
       THIDUA_PAGE_ORIGINS: ${THIDUA_PAGE_ORIGINS:-}
-    volumes: ["evidence:/evidence", "archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/door:/run/secrets:ro"]
+    volumes:
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/door:/run/secrets:ro,z
     networks: [backend, edge]
     ports: ["127.0.0.1:${DOOR_PORT:-8081}:8000"]
 
@@ -277,7 +286,9 @@ services:
       <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_units
       THIDUA_SIGNING_KEY_FILE: /run/secrets/units.pem
-    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/units:/run/secrets:ro"]
+    volumes:
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/units:/run/secrets:ro,z
     networks: [backend]
 
   ballots:
@@ -288,7 +299,9 @@ services:
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_ballots
       THIDUA_SIGNING_KEY_FILE: /run/secrets/ballots.pem
       THIDUA_DOOR_URL: ${THIDUA_DOOR_URL:-}
-    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/ballots:/run/secrets:ro"]
+    volumes:
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/ballots:/run/secrets:ro,z
     networks: [backend, edge]
     ports: ["127.0.0.1:${VOTING_PORT:-8083}:8000"]
 
@@ -299,7 +312,9 @@ services:
       <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_pledges
       THIDUA_SIGNING_KEY_FILE: /run/secrets/pledges.pem
-    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/pledges:/run/secrets:ro"]
+    volumes:
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/pledges:/run/secrets:ro,z
     networks: [backend]
 
   # The only writer of the read models.
@@ -310,7 +325,9 @@ services:
       <<: *environment
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_projector
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url
-    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/projector:/run/secrets:ro"]
+    volumes:
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/projector:/run/secrets:ro,z
     networks: [backend, database]
     depends_on: &projected
       <<: *founded
@@ -331,8 +348,11 @@ services:
       # Trimming is safe because every process mounts the archive and reads older entries from it at startup.
       THIDUA_REDIS_ENTRIES: ${THIDUA_REDIS_ENTRIES:-100000}
       THIDUA_EVENT_STREAM_LENGTH: ${THIDUA_EVENT_STREAM_LENGTH:-10000}
-    # Redis's volume is mounted to report its free space, since a full disk stops Redis.
-    volumes: ["archive:/archive", "redis-data:/redis:ro", "${THIDUA_SECRETS:-./secrets}/mounts/archive:/run/secrets:ro"]
+    # Redis's folder is mounted to report its free space, since a full disk stops Redis.
+    volumes:
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:ro,z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/archive:/run/secrets:ro,z
     networks: [backend, database, edge]
     depends_on: *projected
 
@@ -349,8 +369,8 @@ services:
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
       THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
     volumes:
-      - archive:/archive:ro
-      - ${THIDUA_SECRETS:-./secrets}/mounts/web:/run/secrets:ro
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/web:/run/secrets:ro,z
       # In the short syntax, a bare name would be a volume's, and a mistyped path would become a folder.
       - {type: bind, source: "${LOGO_FILE:-/dev/null}", target: /logo, read_only: true, bind: {create_host_path: false}}
     networks: [database, edge]
@@ -376,9 +396,9 @@ services:
       THIDUA_PUBLIC_URL: ${THIDUA_PUBLIC_URL:-}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
     volumes:
-      - notifications:/notifications
-      - archive:/archive:ro
-      - ${THIDUA_SECRETS:-./secrets}/mounts/notifications:/run/secrets:ro
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/notifications:/run/secrets:ro,z
     networks: [backend, database, edge]
     depends_on:
       <<: *projected
@@ -421,18 +441,18 @@ services:
       - alerts:/alerts
       # Verification rebuilds the read models here, because SQLite cannot write to a network share.
       - scratch:/var/tmp
-      - archive:/archive:ro
-      - evidence:/evidence:ro
+      - *archive
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:ro,z
       # The status lists the damaged files that are kept in these two.
       - damaged:/damaged:ro
-      - redis-data:/redis:ro
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:ro,z
       # SQLite needs write access to lock these two databases.
-      - notifications:/notifications
-      - vault:/vault
-      - ${THIDUA_BACKUPS:-./backups}/scheduled:/backups/scheduled
-      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups
-      - ${THIDUA_SECRETS:-./secrets}/founding:/founding:ro
-      - ${THIDUA_SECRETS:-./secrets}/mounts/caretaker:/run/secrets:ro
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backups}/scheduled:/backups/scheduled:z
+      - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/founding:/founding:ro,z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/caretaker:/run/secrets:ro,z
     # The second one hides the keys, which are stored beside the genesis record.
     tmpfs: ["/tmp:size=64m,mode=1777", "/founding/keys:size=4k,ro"]
     networks: [backend, database, edge]
@@ -454,7 +474,7 @@ services:
       THIDUA_BODY_SECONDS: ${THIDUA_BODY_SECONDS:-20}
       THIDUA_WAIT_MOST: ${THIDUA_WAIT_MOST:-30}
       THIDUA_CLIENT_SUBJECT_HEADER: ${THIDUA_CLIENT_SUBJECT_HEADER:-}
-    volumes: ["./proxy:/etc/thidua-proxy:ro"]
+    volumes: ["./proxy:/etc/thidua-proxy:ro,z"]
     tmpfs: ["/tmp:size=256m,mode=1777"]
     # It waits for no other container, because it also serves the set-up form.
     networks: [edge, setup]
@@ -479,7 +499,9 @@ services:
     depends_on:
       web: {condition: service_healthy}
       door: {condition: service_healthy}
-    volumes: ["./proxy:/etc/thidua-proxy:ro", "${THIDUA_SECRETS:-./secrets}/tls:/tls:ro"]
+    volumes:
+      - ./proxy:/etc/thidua-proxy:ro,z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/tls:/tls:ro,z
     ports:
       - "${TLS_ADDRESS:-0.0.0.0}:${PAGES_TLS_PORT:-443}:8443"
       - "${TLS_ADDRESS:-0.0.0.0}:${DOOR_TLS_PORT:-8443}:8444"
@@ -503,7 +525,9 @@ services:
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     entrypoint: [/etc/thidua-proxy/certificate]
     environment: *proxied
-    volumes: ["./proxy:/etc/thidua-proxy:ro", "${THIDUA_SECRETS:-./secrets}/tls:/tls"]
+    volumes:
+      - ./proxy:/etc/thidua-proxy:ro,z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/tls:/tls:z
     network_mode: none
     mem_limit: 64m
     pids_limit: 16
@@ -517,9 +541,13 @@ services:
     restart: "no"
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE]
-    # The stores wait for this container, so they never start on the volumes of another installation.
-    entrypoint:
-      [/deploy/check-project, "${COMPOSE_PROJECT_NAME:-}", "${THIDUA_ENV_FILE:-}", /deploy/check-keys, /archive, /secrets, python, -m, services]
+    working_dir: /
+    # The stores wait for this container, so they never start on the data of another installation, or with an outdated image.
+    entrypoint: [
+      /deploy/check-project, "${COMPOSE_PROJECT_NAME:-}", "${THIDUA_ENV_FILE:-}",
+      /deploy/check-keys, /archive, /secrets,
+      /deploy/data-folder, start, "${COMPOSE_PROJECT_NAME:-}", "${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}", "${THIDUA_ENV_FILE:-}",
+      python, -m, services]
     command: [provision, /secrets, --check, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
     environment:
       # Empty keeps the name of an existing log, and gives a new log a random one.
@@ -534,16 +562,25 @@ services:
       THIDUA_HOSTS: ${THIDUA_HOSTS:-}
       THIDUA_HOST_ADDRESS: ${THIDUA_HOST_ADDRESS:-}
     volumes:
-      - ${THIDUA_SECRETS:-./secrets}:/secrets
-      - ${THIDUA_BACKUPS:-./backups}:/backups
-      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups
-      - archive:/archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}:/secrets:z
+      - ${THIDUA_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backups}:/backups:z
+      - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:z
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
       - damaged:/damaged
-      - evidence:/evidence
-      - notifications:/notifications
-      - redis-data:/redis
-      - vault:/vault
-      - .:/deploy:ro
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:z
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      # deploy/data-folder uses the rest. It marks the checkout, and looks for data that an earlier release has left in volumes.
+      - .:/deploy:z
+      - ${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}:/installation:z
+      - {type: bind, source: "${THIDUA_ENV_FILE:-/dev/null}", target: /settings.env, read_only: true, bind: {create_host_path: false}}
+      - last-start:/last-start
+      - archive:/former/archive:ro
+      - redis-data:/former/redis:ro
+      - evidence:/former/evidence:ro
+      - notifications:/former/notifications:ro
+      - vault:/former/vault:ro
     network_mode: none
     mem_limit: ${THIDUA_MEMORY:-512m}
     pids_limit: 64
@@ -567,9 +604,9 @@ services:
     secrets: [redis_url_operator]
     configs: &authorities [{source: store_authorities, target: /store_authorities.pem}]
     volumes:
-      - ${THIDUA_SECRETS:-./secrets}/publishers:/publishers
-      - ${THIDUA_SECRETS:-./secrets}/redis_users.acl:/redis_users.acl
-      - archive:/archive:ro
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/publishers:/publishers:z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/redis_users.acl:/redis_users.acl:z
+      - *archive
     networks: [backend]
     mem_limit: ${THIDUA_MEMORY:-512m}
     pids_limit: 64
@@ -596,10 +633,10 @@ services:
     secrets: [redis_url_vault, origin]
     configs: *authorities
     volumes:
-      - vault:/vault
-      - archive:/archive:ro
-      - ${THIDUA_SECRETS:-./secrets}/founding:/founding:ro
-      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups:ro
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - *archive
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/founding:/founding:ro,z
+      - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:ro,z
     networks: [backend]
     mem_limit: ${THIDUA_MEMORY:-512m}
     pids_limit: 64
@@ -634,18 +671,18 @@ services:
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities
     volumes:
-      - archive:/archive
-      - evidence:/evidence
-      - notifications:/notifications
-      - ${THIDUA_SECRETS:-./secrets}:/secrets
-      - ${THIDUA_BACKUPS:-./backups}:/backups
-      - ${THIDUA_BACKUP_KEYS:-./backup-keys}:/keys
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}:/secrets:z
+      - ${THIDUA_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backups}:/backups:z
+      - ${THIDUA_BACKUP_KEYS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backup-keys}:/keys:z
       # For deploy/repair.
       - damaged:/damaged
-      - redis-data:/redis
-      - vault:/vault
-      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups:ro
-      - .:/deploy:ro
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:z
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:ro,z
+      - .:/deploy:ro,z
       # Verification rebuilds the read models here, on disk. `run --rm` removes this anonymous volume.
       - /var/tmp
     tmpfs: ["/tmp:size=64m,mode=1777"]
@@ -676,12 +713,12 @@ services:
       THIDUA_INSIDE_COMPOSE: "true"
       TMPDIR: /var/tmp
     volumes:
-      - archive:/archive
-      - evidence:/evidence
-      - notifications:/notifications
-      - vault:/vault
-      - ${THIDUA_SECRETS:-./secrets}:/secrets
-      - .:/deploy:ro
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}:/secrets:z
+      - .:/deploy:ro,z
       - /var/tmp
     tmpfs: ["/tmp:size=64m,mode=1777", /run/secrets]
     networks: [backend, database, edge]
@@ -700,7 +737,7 @@ services:
       - --storage.tsdb.path=/prometheus
       - --storage.tsdb.retention.time=${PROMETHEUS_KEEP:-30d}
       - --storage.tsdb.retention.size=2GB
-    volumes: ["./prometheus:/etc/thidua:ro", "prometheus-data:/prometheus"]
+    volumes: ["./prometheus:/etc/thidua:ro,z", "prometheus-data:/prometheus"]
     networks: [backend, edge]
     ports: ["127.0.0.1:${PROMETHEUS_PORT:-9090}:9090"]
     mem_limit: 512m
@@ -722,28 +759,30 @@ networks:
   setup: {internal: true}
 
 volumes:
-  redis-data: {}
   sentinel-data: {}
   postgres-17-data: {}
+  alerts: {}
+  scratch: {}
+  damaged: {}
+  prometheus-data: {}
+  last-start: {}
+  # These stay empty, unless a THIDUA_STORE_ setting names them, as it does after an upgrade from a release before 0.14.0.
+  redis-data: {}
   archive: {}
   evidence: {}
   notifications: {}
-  alerts: {}
-  scratch: {}
   vault: {}
-  damaged: {}
-  prometheus-data: {}
 
 # Only the containers that are run manually mount single files, which exist by then.
 configs:
-  store_authorities: {file: "${THIDUA_SECRETS:-./secrets}/store_authorities.pem"}
+  store_authorities: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/store_authorities.pem"}
 
 secrets:
-  origin: {file: "${THIDUA_SECRETS:-./secrets}/origin"}
-  redis_url_operator: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_operator"}
-  redis_url_vault: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_vault"}
-  backup_bucket_url: {file: "${THIDUA_SECRETS:-./secrets}/backup_bucket_url"}
-  database_url: {file: "${THIDUA_SECRETS:-./secrets}/database_url"}
-  commit_point_url: {file: "${THIDUA_SECRETS:-./secrets}/commit_point_url"}
-  evidence_access_key: {file: "${THIDUA_SECRETS:-./secrets}/evidence_access_key"}
-  evidence_secret_key: {file: "${THIDUA_SECRETS:-./secrets}/evidence_secret_key"}
+  origin: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/origin"}
+  redis_url_operator: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/redis_url_operator"}
+  redis_url_vault: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/redis_url_vault"}
+  backup_bucket_url: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/backup_bucket_url"}
+  database_url: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/database_url"}
+  commit_point_url: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/commit_point_url"}
+  evidence_access_key: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/evidence_access_key"}
+  evidence_secret_key: {file: "${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/evidence_secret_key"}

@@ -20,7 +20,9 @@ from tests.deploy.first_hour import prove_first_hour
 from tests.deploy.fresh_clone import prove_fresh_clone
 from tests.deploy.from_serve import prove_from_serve
 from tests.deploy.large_uploads import prove_large_uploads
+from tests.deploy.lost_checkout import prove_lost_checkout
 from tests.deploy.lost_machine import prove_lost_machine
+from tests.deploy.moved_data import prove_moved_data
 from tests.deploy.named_faults import prove_named_faults
 from tests.deploy.not_root import prove_not_root
 from tests.deploy.plain_compose import prove_plain_compose
@@ -45,6 +47,8 @@ NO_ENGINE: Final = (
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
     "recoveries": partial(prove_recoveries, release="c138cd2b"),
+    "lost-checkout": prove_lost_checkout,
+    "moved-data": partial(prove_moved_data, release="c138cd2b"),
     "named-faults": prove_named_faults,
     "silent-share": prove_silent_share,
     "first-hour": prove_first_hour,

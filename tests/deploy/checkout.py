@@ -8,8 +8,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from tests.deploy.manual import ROOT
+from tests.deploy.proof import require
 from tests.deploy.registrar import register
-from tests.deploy.stack import get, run
+from tests.deploy.stack import StackError, get, run
 from thidua.signing import SigningKey
 
 if TYPE_CHECKING:
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 COMPOSE: Final = "docker compose -f deploy/compose.yaml"
 NOBODY: Final = 65534
 FOLDER_SETTINGS: Final = (
+    "THIDUA_DATA_FOLDER",
     "THIDUA_SECRETS",
     "THIDUA_BACKUPS",
     "THIDUA_BACKUP_KEYS",
@@ -29,7 +31,7 @@ FOLDER_SETTINGS: Final = (
 
 @dataclass(slots=True)
 class Checkout:
-    """A clone with the project name, ports and images of *stack*, and with its secrets and backups in the default folders."""
+    """A clone with the project name, ports and images of *stack*, and with the data folder ``data`` beside it."""
 
     stack: Stack
     folder: Path
@@ -47,6 +49,8 @@ class Checkout:
         stack.write_settings(folder / "deploy")
         lines = stack.settings.read_text(encoding="utf-8").splitlines(keepends=True)
         settings = [line for line in lines if line.partition("=")[0] not in FOLDER_SETTINGS]
+        # Clones share a data folder, as they do by default. This one is within the reach of their sudo.
+        settings.append(f"THIDUA_DATA_FOLDER={folder.parent / 'data'}\n")
         (folder / "deploy" / ".env").write_text("".join(settings), encoding="utf-8")
         if os.geteuid() == 0:
             run("chown", str(NOBODY), str(stack.folder), str(folder.parent))
@@ -78,6 +82,15 @@ class Checkout:
         )
         script = f"set -euo pipefail\n{sudo}\ncd {self.folder}\n{text}"
         return run(*user, "bash", "-c", script, environment=environment, seconds=1200)
+
+    def check_refused(self, text: str, reason: str) -> None:
+        """Require that shell commands fail, and give the *reason*."""
+        try:
+            self.run(text)
+        except StackError as error:
+            require(reason in str(error).partition(" ended with ")[2], error)
+        else:
+            raise StackError(f"{text} was not refused")
 
     def root_key(self) -> SigningKey:
         """Return the authority's root key."""

@@ -61,7 +61,7 @@ def prove_door_key(stack: Stack, steps: Steps) -> None:
         require("/keys/one" in checked and "!" not in checked, checked)
     with steps.step("restored onto empty volumes, with the copied keys") as notes:
         before = stack.entries()
-        stack.compose("down", "--volumes")
+        stack.lose_stores()
         stack.as_root("rm -rf secrets/* && cp -a backup-keys/one/. secrets/")
         stack.compose("--profile", "provision", "run", "--rm", "--no-TTY", "provision")
         stack.compose("up", "--detach", "--wait", "redis", "postgres")

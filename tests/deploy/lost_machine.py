@@ -158,7 +158,7 @@ def _scheduled_backup(stack: Stack) -> str:
 
 def _lose_and_restore(stack: Stack) -> None:
     before = stack.entries()
-    stack.compose("down", "--volumes")
+    stack.lose_stores()
     stack.as_root("rm -rf secrets/* backups/* && cp -a backup-keys/one/. secrets/")
     section = (ROOT / "docs" / "failover.md").read_text(encoding="utf-8").split(RESTORING)[1]
     commands = next(BLOCK.finditer(section))["text"]

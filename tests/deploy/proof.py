@@ -207,7 +207,7 @@ def check_restored(stack: Stack) -> str:
     stack.operator("backup", "/backups/one", *keys)
     stack.operator("backup", "/backups/one", "--check")
     before, served = stack.entries(), _fingerprints(stack)
-    stack.compose("down", "--volumes")
+    stack.lose_stores()
     stack.compose("up", "--detach", "--wait", "redis", "postgres")
     output = stack.operator("restore", "/backups/one", "--verify", "--reason", "Diễn tập khôi phục")
     require("khớp / equal" in output, output)

@@ -68,12 +68,12 @@ def _prove(stack: Stack, steps: Steps, name_commit_point: str) -> None:
         register(stack, root, "HGI")
         before = stack.entries()
     with steps.step("the commit point refuses the outdated copy of the keys"):
-        stack.compose("down", "--volumes")
+        stack.lose_stores()
         stack.as_root("rm -rf secrets/* && cp -a backup-keys/one/. secrets/")
         for command in ("commit-point restore", "restore /backups/one --reason 'Mất máy chủ'"):
             require("were replaced after" in _refusal(stack, command), command)
     with steps.step("the manual: all keys are lost, and no entry is") as notes:
-        stack.compose("down", "--volumes")
+        stack.lose_stores()
         stack.as_root("rm -rf secrets/*")
         commands = find_command("--fingerprint 5F0C").replace("5F0C-91AB-…", second)
         commands = commands.replace("/backups/2026-11-25", "/backups/two")

@@ -38,6 +38,14 @@ OURS: Final = (
     "notifications",
     "caretaker",
 )
+IN_VOLUMES: Final = {
+    "THIDUA_STORE_ARCHIVE": "archive",
+    "THIDUA_STORE_REDIS": "redis-data",
+    "THIDUA_STORE_EVIDENCE": "evidence",
+    "THIDUA_STORE_NOTIFICATIONS": "notifications",
+    "THIDUA_STORE_VAULT": "vault",
+}
+"""The settings that keep the stores in volumes, whose size a test can limit."""
 
 KILL: Final = "import os, sys; os.kill(int(sys.argv[1]), 9)"
 READ_LOG: Final = """
@@ -69,7 +77,7 @@ def variables(deploy: Path = DEPLOY) -> dict[str, str]:
 
 @dataclass(slots=True)
 class Stack:
-    """A test stack; *folder* contains its settings and secrets, and *setup* gives its log's name and authority."""
+    """A test stack; *folder* is its data folder and contains its settings, and *setup* gives its log's name and authority."""
 
     folder: Path
     setup: Setup
@@ -184,13 +192,18 @@ class Stack:
         shell = ("--workdir=/stack", "--entrypoint=sh", self.image, "-c", script)
         return run("docker", "run", *options, *shell)
 
+    def lose_stores(self) -> None:
+        """Remove the containers, the volumes and the stores' files, but keep the secrets and the backups."""
+        self.compose("down", "--volumes")
+        self.as_root("rm -rf stores")
+
     def remove(self) -> None:
         """Remove the containers, networks, volumes, secrets and images."""
         try:
             self.compose(
                 "--profile", "*", "down", "--volumes", "--remove-orphans", "--timeout", "0"
             )
-            self.as_root("rm -rf secrets backups backup-keys vault-backups clone")
+            self.as_root("rm -rf stores secrets backups backup-keys vault-backups clone")
         except StackError as error:
             print(error, file=sys.stderr)
         subprocess.run(
@@ -214,10 +227,7 @@ class Stack:
             "THIDUA_AUTHORITY_NAME_EN": f'"{self.setup.authority.name_en or ""}"',
             "THIDUA_FOUNDED_AT": self.founded_at,
             "THIDUA_ACCESS": self.access,
-            "THIDUA_SECRETS": str(self.folder / "secrets"),
-            "THIDUA_BACKUPS": str(self.folder / "backups"),
-            "THIDUA_BACKUP_KEYS": str(self.folder / "backup-keys"),
-            "THIDUA_VAULT_BACKUPS": str(self.folder / "vault-backups"),
+            "THIDUA_DATA_FOLDER": str(self.folder),
             "THIDUA_IMAGE": self.image,
             "PROXY_IMAGE": f"{self.image}-proxy",
             "COMPOSE_PROFILES": "tls" if self.tls else "",

@@ -19,7 +19,7 @@ from tests.deploy.proof import (
     require,
 )
 from tests.deploy.registrar import REGISTERED, UNIT
-from tests.deploy.stack import DEPLOY, OURS, STORES, Stack, StackError, get, run
+from tests.deploy.stack import DEPLOY, OURS, STORES, Stack, StackError, get
 from tests.deploy.steps import Steps
 from tests.faults.tape import with_access
 from thidua.client.door_client import DoorClient, Publisher
@@ -90,12 +90,12 @@ def _prove_the_manual(stack: Stack, scenario: Scenario, steps: Steps, root: Sign
         check_outcome(stack, scenario)
         notes.append(check_log(stack, scenario, root))
         require(stack.entries() == before, "the log has changed")
-    with steps.step("backed up, every volume lost, restored onto empty ones") as notes:
+    with steps.step("backed up, every store lost, restored onto empty ones") as notes:
         notes.append(check_restored(stack))
         check_outcome(stack, scenario)
         notes.append(check_log(stack, scenario, root, restored=1))
         before = stack.entries()
-    with steps.step("Redis loses its volume: nothing is founded over it") as notes:
+    with steps.step("Redis loses its files: nothing is founded over it") as notes:
         stack.compose("down")
         notes.append(_check_refused_without_volume(stack))
     with steps.step("the manual: when data is lost; restored, rebuilt, trimmed") as notes:
@@ -124,7 +124,7 @@ def _follow_event(stack: Stack, root: SigningKey) -> None:
 
 def _check_refused_without_volume(stack: Stack) -> str:
     """Check that starting with an emptied Redis fails with a message and does not initialise a new log."""
-    run("docker", "volume", "rm", f"{stack.project}_redis-data")
+    stack.as_root("rm -r stores/redis")
     try:
         stack.up()
     except StackError as error:
