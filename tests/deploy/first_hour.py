@@ -269,5 +269,5 @@ def _describe_installation(checkout: Checkout) -> list[object]:
         containers_of(stack.project),
         checkout.entries(),
         run("docker", "image", "inspect", "--format={{.Id}}", stack.image, f"{stack.image}-proxy"),
-        checkout.run("sudo find deploy/.env deploy/secrets -type f -exec sha256sum {} + | sort"),
+        checkout.run("sudo find deploy/.env deploy/secrets/ -type f -exec sha256sum {} + | sort"),
     ]

@@ -28,7 +28,7 @@ T = TypeVar("T")
 
 
 def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
-    """Run the steps in a copy of the tracked files; only ports, images and the project's name are set."""
+    """Run the steps in a copy of the tracked files; only ports, images, the data folder and the project's name are set."""
     clone, output = stack.folder / "clone", stack.folder / "compose.out"
     _copy_tracked_files(clone)
     stack.write_settings()
@@ -37,6 +37,7 @@ def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
     }
     environment |= {name: value for name, value in os.environ.items() if name.endswith("_IMAGE")}
     environment |= {name: str(port) for name, port in stack.ports.items()}
+    environment["THIDUA_DATA_FOLDER"] = str(stack.folder)
     environment |= {"THIDUA_IMAGE": stack.image, "PROXY_IMAGE": f"{stack.image}-proxy"}
     with output.open("wb") as file:
         compose = subprocess.Popen(
@@ -126,7 +127,7 @@ def _prove_advice(stack: Stack, steps: Steps, admin: Callable[..., str]) -> None
     with steps.step("the refusals of discard and of an absent root key lead to the manual"):
         refusal = admin("discard")
         require("A second installation" in refusal, refusal)
-        stack.as_root("rm clone/deploy/secrets/founding/keys/root.pem")
+        stack.as_root("rm secrets/founding/keys/root.pem")
         refusal = admin("log", "invite")
         require("from your copy of the keys" in refusal and "keygen" not in refusal, refusal)
     with steps.step("a stopped installation does not ask to be set up"):

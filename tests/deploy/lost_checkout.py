@@ -83,6 +83,13 @@ def _prove(clone: Checkout, steps: Steps, data: Path) -> None:
         clone.run(f"{images}rm deploy/.env && deploy/admin recover {data} --yes")
         require(state() == before, "something was lost with the checkout")
         register(stack, root, "DVB")
+    _prove_deletion(clone, steps, data)
+
+
+def _prove_deletion(clone: Checkout, steps: Steps, data: Path) -> None:
+    stack = clone.stack
+    usb = clone.folder.with_name("usb")
+    settings = clone.run("cat deploy/.env")
     with steps.step("one confirmed command deletes the data folder"):
         clone.run("deploy/admin backup /backups/two")
         clone.run(f"mkdir ../nas && {IN_OPERATOR} 'tar -c -C /backups two' | tar -x -C ../nas")
@@ -94,4 +101,4 @@ def _prove(clone: Checkout, steps: Steps, data: Path) -> None:
         clone.run("git clean -xdf")
         clone.run(f"deploy/admin recover {usb}/khoa ../nas/two <<< '{PASSPHRASE}\ny'")
         require(clone.entries()[:-1] == entries, "the restored log differs")
-        require(clone.run("cat deploy/.env").strip() == before[2].strip(), "other settings")
+        require(clone.run("cat deploy/.env").strip() == settings.strip(), "other settings")

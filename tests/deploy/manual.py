@@ -62,8 +62,6 @@ NOT_RUN: Final = {
     "docker compose": "a command's name",
     "docker image rm": "a command's name",
     "sudo mount /mnt/nas": "it needs a NAS; tests/shares/machine.py mounts one",
-    "sudo chcon -R -t container_file_t deploy": "it needs SELinux",
-    "docker compose down -v": "what nobody may do",
 }
 """The code spans of the manual that look like commands but are skipped, with the reasons."""
 

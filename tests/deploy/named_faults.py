@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 from tests.deploy.proof import require
 from tests.deploy.registrar import registration
-from tests.deploy.stack import DEPLOY, StackError, run
+from tests.deploy.stack import DEPLOY, IN_VOLUMES, StackError, run
 from tests.deploy.witness_of_two_keys import PORT
 from tests.faults.containers import PAUSE
 from thidua.client.door_client import DoorClient, DoorUnreachableError
@@ -58,6 +58,7 @@ def prove_named_faults(stack: Stack, steps: Steps) -> None:
     stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
     # A scheduled backup that met a fault would be reported until its retry, minutes after the fault's end.
     stack.overrides["THIDUA_BACKUP_HOURS"] = "0"
+    stack.overrides |= IN_VOLUMES
     stack.write_settings()
     with steps.step("the images"):
         stack.compose("build", "--quiet", "init", "site", seconds=900)

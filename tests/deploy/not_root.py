@@ -42,26 +42,23 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         old.register_unit("DVA")
     with steps.step("the manual: a backup and a copy of the keys"):
         entries = old.entries()
-        for line in find_command("copy-keys /keys/khoa").splitlines():
-            old.run(f"{line} <<< '{PASSPHRASE}\n{PASSPHRASE}'")
+        usb = old.folder.with_name("usb")
+        copy = find_command("backups copy-keys").strip().replace("$(date +%F)", "2026-11-25")
+        old.run(
+            f"mkdir {usb} && {copy.replace('/mnt/usb', str(usb))} <<< '{PASSPHRASE}\n{PASSPHRASE}'"
+        )
         old.run(find_command("deploy/admin backup /backups/"))
     with steps.step("the manual: restored on a new machine") as notes:
         old.run("make down")
         old.run(find_command("delete-volumes redis-data archive"))
-        require(
-            f"{stack.project}_archive" not in old.run("docker volume ls"), "the archive is left"
-        )
-        old.run(f"{COMPOSE} down --volumes")
+        require(not old.run("sudo ls -A ../data/stores/archive"), "the archive is left")
+        old.run(f"{COMPOSE} down --volumes && sudo mv ../data ../old-data")
         new = Checkout.clone(stack, "new")
         # Another address than the one to which a recovery keeps the site.
-        new.run(
-            "mkdir ../usb && sed '/^TLS_ADDRESS=/s/=.*/=127.0.0.2/' ../old/deploy/.env > ../usb/thidua.env"
-        )
-        new.run(
-            "rm deploy/.env && sudo cp -a ../old/deploy/backup-keys/khoa ../usb/khoa-2026-11-25"
-        )
+        new.run("sed '/^TLS_ADDRESS=/s/=.*/=127.0.0.2/' ../old/deploy/.env > ../usb/thidua.env")
+        new.run("rm deploy/.env")
         command = find_command("deploy/admin recover ").strip()
-        command = command.replace("/mnt/usb", "../usb").replace("/mnt/nas", "../old/deploy/backups")
+        command = command.replace("/mnt/usb", "../usb").replace("/mnt/nas", "../old-data/backups")
         rehearsed = new.run(f"{command} --rehearse <<< '{PASSPHRASE}'")
         require("RESTORED AS A TEST" in rehearsed, rehearsed)
         left = new.run("docker volume ls && docker ps --all && ls -A deploy")
@@ -69,8 +66,8 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         steps_left = new.run(f"{command} <<< '{PASSPHRASE}\ny'")
         require(new.entries()[:-1] == entries, "the restored log differs")
         _check_closed(new, steps_left)
-        require("root.pem" not in new.run("sudo find deploy/secrets"), "the root key is left")
-        new.run(f"sudo cp -a ../old/{ROOT_KEY} {ROOT_KEY}")
+        require("root.pem" not in new.run("sudo find deploy/secrets/"), "the root key is left")
+        new.run(f"sudo cp -a ../old-data/secrets/founding/keys/root.pem {ROOT_KEY}")
         new.register_unit("DVB")
         notes.append(f"{len(entries)} entries, byte for byte")
     with steps.step("the manual: a new root key signs a new link"):

@@ -42,12 +42,14 @@ def prove_profiles(stack, steps):
     with steps.step("monitoring off, with its volume kept"):
         _start(own)
         run("docker", "volume", "inspect", f"{stack.project}_prometheus-data")
-    with steps.step("the manual's uninstalling leaves only files"):
+    with steps.step("the manual's uninstalling leaves nothing"):
         manual = (ROOT / "docs/deployment.md").read_text(encoding="utf-8")
-        own.run(re.search(r"(?s)## Uninstalling.*?```sh\n(.*?)\n", manual)[1])
+        own.run(
+            re.search(r"(?s)## Uninstalling.*?```sh\n(.*?)\n", manual)[1] + f" <<< {stack.project}"
+        )
         for listing in (("ps", "--all"), ("volume", "ls"), ("network", "ls")):
             require(not _listed(stack, *listing), f"docker {listing[0]} still lists something")
-        own.root_key()
+        require(not own.folder.with_name("data").exists(), "the data folder is left")
 
 
 def _start(checkout, *profiles):

@@ -88,12 +88,10 @@ def _read_entry(clone: Checkout) -> None:
 
 def _confirm_keys(clone: Checkout) -> None:
     typed = f" <<< '{PASSPHRASE}\n{PASSPHRASE}'"
-    clone.run(find_command("copy-keys /keys/khoa").splitlines()[0] + typed)
     _run(clone, "mkdir /mnt/usb")
-    _run(clone, find_command("sudo mv -T").replace("$(date +%F)", "2026-11-25"))
+    _run(clone, "deploy/admin backups copy-keys /mnt/usb/khoa-2026-11-25" + typed)
     require("copy-keys" in clone.run(STATUS), "the status asks for no copy")
-    for line in find_command("/keys/khoa-cu").splitlines():
-        _run(clone, line + typed)
+    _run(clone, find_command("confirm-copy /mnt/usb").strip() + typed)
     require("copy-keys" not in clone.run(STATUS), "the status still asks for a copy")
 
 

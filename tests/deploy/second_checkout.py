@@ -1,4 +1,4 @@
-"""A second checkout cannot take over a stack, and an installation keeps its volumes when its folder is moved."""
+"""A second checkout cannot take over a stack, and an installation keeps its data when its folder is moved."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def prove_second_checkout(stack: Stack, steps: Steps) -> None:
         first.run("make up")
         require(first.entries() == entries, "the log has changed")
         first.register_unit("DVB")
-    with steps.step("the volumes of a stopped stack are protected too"):
+    with steps.step("the data of a stopped stack is protected too"):
         first.run("make down")
         require(not _containers(stack), "make down has left containers")
         _check_refused(second)

@@ -11,8 +11,10 @@ case $* in
   *"$FAILING"*) exit "$CODE" ;;
   *" config --services") echo "${SERVICE:-site}" ;;
   *" config --format json")
-    printf '  "%s": "%s",\n' name "${PROJECT:-thidua}" image thidua:dev file "$HERE/secrets/redis_url_operator" \
+    printf '  "%s": "%s",\n' name "${PROJECT:-thidua}" image thidua:dev \
       THIDUA_DOMAIN so.example THIDUA_PUBLIC_URL "${THIDUA_PUBLIC_URL:-}" THIDUA_HOSTS "${THIDUA_HOSTS:-}"
+    printf '  "source": "%s",\n  "target": "%s",\n' "$HERE/data" /installation "$HERE/data/secrets" /secrets "$HERE/data/backups" /backups \
+      archive /archive redis-data /redis notifications /notifications "$HERE/data/stores/evidence" /evidence
     printf '  "target": %s,\n  "published": "%s",\n' 8443 9443 8080 9080 ;;
   "volume ls --quiet") echo thidua_archive ;;
   "volume rm --force "*) echo "${@:4}" ;;

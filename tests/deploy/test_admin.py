@@ -56,7 +56,6 @@ def test_a_command_runs_in_the_container_that_has_its_secrets(tmp_path, command,
         "backup /backups/../var/tmp/one",
         "backup ../tmp/one",
         "backup /backups/one --keys=/dev/shm/keys",
-        "backups copy-keys /mnt/usb/keys",
         "doctor --out /var/tmp/doctor.zip",
         "vault backup /backups/vault",
     ],
@@ -67,9 +66,44 @@ def test_a_path_that_would_vanish_is_refused(tmp_path, command):
     assert "would vanish" in result.stderr
 
 
+def test_a_copy_of_the_keys_gets_the_hosts_folder_the_settings_and_the_passphrase(tmp_path):
+    usb = tmp_path / "ổ usb"
+    usb.mkdir()
+    (tmp_path / "words").touch()
+    words = ["backups", "copy-keys", "--place", "/két sắt", f"{usb}/khoa"]
+    result, calls = admin(tmp_path, *words, THIDUA_KEYS_PASSPHRASE_FILE="words")
+    assert result.returncode == 0, result.stderr
+    assert calls[-1][-5:] == words
+    assert {
+        f"{usb}:{usb}:rw",
+        f"{tmp_path}/words:/passphrase:ro",
+        f"{tmp_path}/settings:/settings.env:ro",
+        "THIDUA_CONFIGURATION=/settings.env",
+    } <= set(calls[-1])
+
+
+@pytest.mark.parametrize(
+    ("folder", "reason"),
+    [("unmounted/khoa", "Mount the disk"), ("data/khoa", "outside"), ("/khoa", "external disk")],
+)
+def test_the_keys_are_not_copied_to_an_absent_disk_or_into_the_data(tmp_path, folder, reason):
+    (tmp_path / "data").mkdir()
+    result, calls = admin(tmp_path, "backups", "copy-keys", str(tmp_path / folder))
+    assert (result.returncode, calls) == (2, [])
+    assert reason in result.stderr
+
+
 @pytest.mark.parametrize(
     "command",
-    ["upgrade one", "backups run", "compose down", "repair --clear", "delete-volumes redis-data"],
+    [
+        "delete-data --yes",
+        "move-data",
+        "upgrade one",
+        "backups run",
+        "compose down",
+        "repair --clear",
+        "delete-volumes redis-data",
+    ],
 )
 def test_the_installation_of_another_checkout_is_not_touched(tmp_path, command):
     result, calls = admin(tmp_path, *command.split(), FAILING="-s /archive /secrets", CODE="3")

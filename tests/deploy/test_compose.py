@@ -15,7 +15,11 @@ from services.tools.operations.provisioning.secret_mounts import SECRETS_BY_MOUN
 from services.tools.operations.stores.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
 from tests.deploy.stack import DEPLOY, variables
 
-COMPOSE: dict[str, Any] = yaml.safe_load((DEPLOY / "compose.yaml").read_text(encoding="utf-8"))
+DATA = "${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}"
+TEXT = (DEPLOY / "compose.yaml").read_text(encoding="utf-8")
+# A store is shortened to its name, and mounts lose their labels.
+_SHORTENED = re.sub(r"\$\{THIDUA_STORE_\S+/stores/(\w+)\}", r"\1", TEXT)
+COMPOSE: dict[str, Any] = yaml.safe_load(re.sub(r"[:,]z\b", "", _SHORTENED))
 SERVICES: dict[str, dict[str, Any]] = COMPOSE["services"]
 ONE_SHOT = {"init", "provision", "access", "vault", "operator", "recovery", "certificate"}
 LASTING = sorted(SERVICES.keys() - ONE_SHOT)
@@ -228,7 +232,7 @@ def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> No
         if name == "notifications":
             volumes.add("notifications:/notifications")
         if name == "archive":
-            volumes.add("redis-data:/redis:ro")
+            volumes.add("redis:/redis:ro")
         mounted = list(SERVICES[name]["volumes"])
         if name == "web":
             logo = mounted.pop()
@@ -236,8 +240,19 @@ def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> No
         assert {volume for volume in mounted if "/mounts/" not in volume} == volumes
 
 
+def test_what_cannot_be_rebuilt_is_in_the_data_folder_and_labelled() -> None:
+    kept = r":/(archive|redis|evidence|notifications|vault|vault-backups|secrets|founding|backups|keys)\b"
+    services = yaml.safe_load(TEXT)["services"].values()
+    mounts = [str(mount) for service in services for mount in service["volumes"]]
+    found = [mount for mount in mounts if re.search(kept, mount)]
+    assert len(found) > 40
+    for mount in found:
+        assert f":-{DATA}/" in mount
+        assert mount.endswith((":z", ",z")), mount
+
+
 def test_secrets_come_from_files_alone() -> None:
-    folder = "${THIDUA_SECRETS:-./secrets}/"
+    folder = f"${{THIDUA_SECRETS:-{DATA}/secrets}}/"
     for name, secret in COMPOSE["secrets"].items():
         assert secret.keys() == {"file"}, name
         assert secret["file"].startswith(folder), name
@@ -293,14 +308,15 @@ def test_a_fresh_clone_needs_no_settings_and_every_secret_that_is_read_is_mounte
 
 
 def test_every_variable_of_the_compose_file_is_in_the_example_and_a_default_is_the_same() -> None:
-    text = (DEPLOY / "compose.yaml").read_text(encoding="utf-8")
+    # The example leaves the folders empty, because their defaults depend on the project's name.
+    text = re.sub(re.escape(DATA) + r"[\w/-]*", "", TEXT) + "${THIDUA_DATA_FOLDER:-}"
     example = variables()
     used = re.findall(r"\$\{([A-Z_]+)(?::([-?])([^}]*))?\}", text)
     assert {name for name, _, _ in used} == {*example, "COMPOSE_PROJECT_NAME", "THIDUA_ENV_FILE"}
     for name, kind, default in used:
         assert kind, f"{name} neither has a default nor is required"
-        # The logo's defaults stand for "no file", which the example writes as an empty value.
-        if kind == "-" and default and "LOGO" not in name:
+        # These defaults stand for "no file", which the example writes as an empty value.
+        if kind == "-" and default and "LOGO" not in name and name != "THIDUA_ENV_FILE":
             assert default == example[name], name
 
 

@@ -40,7 +40,7 @@ REAL = dict.fromkeys(
 @pytest.fixture
 def folder(tmp_path):
     """Return a copy of the scripts, beside the settings of a real installation."""
-    for name in ("example", "starting", "installation", ".env.example"):
+    for name in ("example", "starting", "installation", "places", ".env.example"):
         shutil.copy(DEPLOY / name, tmp_path)
     (tmp_path / ".env").write_text("".join(f"{name}={value}\n" for name, value in REAL.items()))
     (tmp_path / "docker").write_text(DOCKER)

@@ -133,7 +133,7 @@ def test_no_secret_stands_in_the_tree() -> None:
 
 def test_settings_and_secrets_of_a_machine_are_neither_committed_nor_sent_into_the_image() -> None:
     ignored = (ROOT / ".gitignore").read_text(encoding="utf-8").splitlines()
-    private = {"deploy/.env", "deploy/secrets/", "deploy/backups/", "deploy/backup-keys/"}
+    private = {"deploy/.env", "deploy/secrets", "deploy/backups", "deploy/backup-keys"}
     assert private <= set(ignored)
     sent = (ROOT / ".dockerignore").read_text(encoding="utf-8").splitlines()
     rules = [line for line in sent if line and not line.startswith("#")]

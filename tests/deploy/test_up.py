@@ -26,8 +26,9 @@ case $* in
   *"$REFUSED"*) echo "refused" >&2; exit 1 ;;
   *" config --services") printf 'proxy\n'; for _ in $(seq 1 20000); do echo "another-service"; done ;;
   *" config --format json")
-    printf '  "%s": "%s",\n' name "${PROJECT:-thidua}" file "$HERE/secrets/redis_url_operator" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
-      THIDUA_UP_SECONDS 1200 THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}" ;;
+    printf '  "%s": "%s",\n' name "${PROJECT:-thidua}" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
+      THIDUA_UP_SECONDS 1200 THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}"
+    printf '  "source": "%s",\n  "target": "%s",\n' "$HERE/data" /installation "$HERE/data/secrets" /secrets ;;
   "info "*) echo "${DOCKER_ROOT:-/var/lib/docker}" ;;
   "volume ls --quiet") echo "${VOLUME:-}" ;;
   "network inspect "*" thidua_backend") echo true ;;
@@ -227,6 +228,14 @@ def test_docker_from_the_snap_is_named_before_anything_is_built(tmp_path):
     assert done.returncode == 1
     assert "Ubuntu's snap" in done.stderr
     assert not any(" build " in command for command in commands)
+
+
+def test_a_data_folder_that_docker_cannot_create_is_explained(tmp_path):
+    done, commands = up(tmp_path, refused="test -w /installation")
+
+    assert done.returncode == 1
+    assert "set THIDUA_DATA_FOLDER" in done.stderr
+    assert not any(" up " in command for command in commands)
 
 
 def test_only_a_service_whose_profile_is_off_is_removed_and_before_the_start(tmp_path):

@@ -146,7 +146,8 @@ def test_every_command_that_is_named_exists_with_the_options_shown(page: Path) -
     for line in shell_lines(page):
         first = re.sub(r"^(?:[A-Z_]+=\S+ )+|\.venv/bin/", "", line)
         if not re.match(
-            r"(thidua|deploy/admin(?! compose| delete-volumes)|python -m services) [a-z]", first
+            r"(thidua|deploy/admin(?! compose| delete-volumes| delete-data| move-data)|python -m services) [a-z]",
+            first,
         ):
             continue
         calls = called(line)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from tests.deploy.stack import OURS, STORES, Stack, StackError, run
+from tests.deploy.stack import IN_VOLUMES, OURS, STORES, Stack, StackError, run
 from thidua.contracts import SERVICES
 from thidua.testing.waiting import wait_until
 
@@ -105,6 +105,7 @@ class Containers:
             project = f"com.docker.compose.project={self.stack.project}"
             labels = ("--label", project, "--label", f"com.docker.compose.volume={volume}")
             run("docker", "volume", "create", *bound, *labels, f"{self.stack.project}_{volume}")
+        self.stack.overrides |= IN_VOLUMES
         self.stack.up()
 
     def down(self) -> None:

@@ -323,16 +323,15 @@ def copy_keys(
                 return
     warn_if_copy_lacks_root_key(file.path for file in manifest.files)
     installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
-    name = os.path.relpath(folder, "/keys") if installation.is_compose else str(folder.absolute())
-    confirm = installation.command(Suggestion.CONFIRM_KEYS, name)
+    confirm = installation.command(Suggestion.CONFIRM_KEYS, str(folder.absolute()))
     if not installation.is_compose and installation.data is None:
         confirm += f" --home {shlex.quote(str(home))}"
     advice = both(
         "Hãy cất ở ngoài máy này rồi ghi nhận nơi cất",
         "store it off this machine, then record where",
     )
-    if installation.is_compose:
-        # The container cannot see the copy once it has been moved.
+    if installation.is_compose and folder.absolute().is_relative_to("/keys"):
+        # The command names the copy by a path that it loses once it has been moved.
         advice = both(
             "Hãy ghi nhận nơi sẽ cất trước, rồi chuyển bản sao ra khỏi máy (/keys mặc định là deploy/backup-keys)",
             "first record where you will store it, then move it off this machine (/keys is deploy/backup-keys by default)",

@@ -304,8 +304,8 @@ def _keys_copy_warning(copies: Copies, key_digests: str, installation: Installat
             text,
             "; ",
             both(
-                "sao ra thư mục mới FOLDER, cất đi rồi ghi nhận",
-                "copy them to a new FOLDER, store it, then record where",
+                "sao ra thư mục mới FOLDER (đường dẫn đầy đủ trên ổ đĩa ngoài), hoặc ghi nhận bản sao đủ khóa đã có",
+                "copy them to a new FOLDER (a full path on an external disk), or confirm a current copy",
             ),
             ":",
         ),

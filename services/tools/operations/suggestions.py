@@ -32,12 +32,9 @@ class Suggestion(Enum):
 
     STATUS = "status"
     RUN_BACKUPS = "backups run"
-    COPY_KEYS = "backups copy-keys {folder}", "backups copy-keys /keys/{folder}"
-    CONFIRM_KEYS = (
-        "backups confirm-copy {folder} --place {place}",
-        "backups confirm-copy /keys/{folder} --place {place}",
-    )
-    # A container cannot see the copy, so under Compose the original is checked in its place.
+    COPY_KEYS = "backups copy-keys {folder} --place {place}"
+    CONFIRM_KEYS = "backups confirm-copy {folder} --place {place}"
+    # Under Compose the original's path is known, so it is checked in place of the copy.
     CONFIRM_BACKUP = (
         f"backups confirm-copy {FOLDER} --place {{place}}",
         "backups confirm-copy {folder} --place {place}",

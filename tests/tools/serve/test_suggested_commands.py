@@ -28,7 +28,7 @@ PASSPHRASE_TWICE = "seven words that nobody would ever guess\n" * 2
 EXPECTED = {
     Suggestion.STATUS: (0, "gate"),
     Suggestion.RUN_BACKUPS: (0, "done"),
-    Suggestion.COPY_KEYS: (0, "Without the passphrase"),
+    Suggestion.COPY_KEYS: (0, "RECORDED"),
     Suggestion.CONFIRM_KEYS: (0, "RECORDED"),
     Suggestion.CONFIRM_BACKUP: (0, "RECORDED"),
     Suggestion.LIST_PARKED: (0, "none"),
@@ -122,7 +122,7 @@ def run_as_container(command, served):
         if not word.startswith("/"):
             return word
         _, mount, *rest = word.replace("/scheduled/", "/backups/").split("/")
-        assert any(volume.endswith(f":/{mount}") for volume in service["volumes"]), word
+        assert any(volume.endswith(f":/{mount}:z") for volume in service["volumes"]), word
         return folders[mount].joinpath(*rest)
 
     folder = DataFolder(served.data)
@@ -168,14 +168,12 @@ def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warn
 
 def test_every_suggestion_works_with_what_its_container_has(served):
     for suggestion in Suggestion:
-        folder = "khóa mới"
+        folder = "/keys/khóa mới"
         if suggestion is Suggestion.CONFIRM_BACKUP:
             folder = f"/backups/scheduled/{max((served.data / 'backups').glob('2*')).name}"
         command = Installation(is_compose=True).command(suggestion, folder)
         result = run_as_container(fill_in(command), served)
         check(suggestion, result)
-        if suggestion is Suggestion.COPY_KEYS:
-            assert "deploy/admin backups confirm-copy" in result.stdout
 
 
 def test_an_invalid_setting_is_named_with_its_file_at_the_start_and_in_the_status(tmp_path):
