@@ -57,7 +57,7 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         # Another address than the one to which a recovery keeps the site.
         new.run("sed '/^TLS_ADDRESS=/s/=.*/=127.0.0.2/' ../old/deploy/.env > ../usb/thidua.env")
         new.run("rm deploy/.env")
-        command = find_command("deploy/admin recover ").strip()
+        command = find_command("deploy/admin recover /mnt").strip()
         command = command.replace("/mnt/usb", "../usb").replace("/mnt/nas", "../old-data/backups")
         rehearsed = new.run(f"{command} --rehearse <<< '{PASSPHRASE}'")
         require("RESTORED AS A TEST" in rehearsed, rehearsed)

@@ -22,7 +22,7 @@ from services.tools.operations.init import init
 from services.tools.operations.redis_access import grant
 from services.tools.operations.status import parked_list
 from services.tools.serve.commands import serve
-from tests.deploy.stack import DEPLOY, variables
+from tests.deploy.stack import DEPLOY, IN_VOLUMES, variables
 from thidua.cli._terminal import LANGUAGE_VARIABLE
 from thidua.service.app import ServiceSettings
 from thidua.service.settings import Settings
@@ -46,6 +46,8 @@ FIELDS = {
 ONLY_COMPOSE = {
     "THIDUA_IMAGE",
     "THIDUA_MEMORY",
+    "THIDUA_DATA_FOLDER",
+    *IN_VOLUMES,
     "THIDUA_SECRETS",
     "THIDUA_DOMAIN",
     "THIDUA_BACKUPS",
