@@ -59,7 +59,7 @@ ONLY_COMPOSE = {
 }
 OF_PUBLISHERS = {"THIDUA_URL", "THIDUA_OUTBOX"}
 """What the commands of publishers read, of which the vault's container sends one."""
-ONLY_UP = {"THIDUA_ENV_FILE"}
+ONLY_UP = {"THIDUA_ENV_FILE", "THIDUA_KEYS_PASSPHRASE_FILE"}
 SHEBANG = re.compile(rb"^#!.*\b(bash|sh)\b")
 
 
@@ -140,7 +140,8 @@ def test_settings_and_secrets_of_a_machine_are_neither_committed_nor_sent_into_t
     sent = (ROOT / ".dockerignore").read_text(encoding="utf-8").splitlines()
     rules = [line for line in sent if line and not line.startswith("#")]
     assert rules[0] == "*"
-    assert not any(rule.startswith(("!deploy", "!tests", "!.")) for rule in rules)
+    allowed = [rule for rule in rules if rule.startswith(("!deploy", "!tests", "!."))]
+    assert allowed == ["!deploy/compose.yaml", "!deploy/Dockerfile"]
 
 
 @pytest.mark.parametrize(
