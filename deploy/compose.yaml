@@ -2,9 +2,10 @@
 # Only the site, the door and the voting page are published, and only on the loopback address. With the `tls` profile,
 # only the proxy is published.
 # What cannot be rebuilt is in the data folder, which neither Git nor Docker deletes. `z` labels a mount for SELinux.
+# The stores may be volumes, which take no `z`; `provision` labels them with the whole data folder.
 name: thidua
 
-x-archive: &archive ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:ro,z
+x-archive: &archive ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:ro
 
 # A starting container is not called unhealthy for this long, because a busy machine or a long log can take minutes.
 x-patience: &patience ${THIDUA_UP_SECONDS:-900}s
@@ -126,7 +127,7 @@ services:
       - --latency-monitor-threshold
       - "100"
     volumes:
-      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/data:z
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/data
       - ./redis:/etc/thidua-redis:ro,z
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/redis:/run/secrets:ro,z
     depends_on: &provisioned
@@ -273,7 +274,7 @@ services:
       THIDUA_CLIENT_SUBJECT_HEADER: ${THIDUA_CLIENT_SUBJECT_HEADER:-}
       THIDUA_PAGE_ORIGINS: ${THIDUA_PAGE_ORIGINS:-}
     volumes:
-      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/door:/run/secrets:ro,z
     networks: [backend, edge]
@@ -350,8 +351,8 @@ services:
       THIDUA_EVENT_STREAM_LENGTH: ${THIDUA_EVENT_STREAM_LENGTH:-10000}
     # Redis's folder is mounted to report its free space, since a full disk stops Redis.
     volumes:
-      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
-      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:ro,z
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:ro
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/archive:/run/secrets:ro,z
     networks: [backend, database, edge]
     depends_on: *projected
@@ -396,7 +397,7 @@ services:
       THIDUA_PUBLIC_URL: ${THIDUA_PUBLIC_URL:-}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
     volumes:
-      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/mounts/notifications:/run/secrets:ro,z
     networks: [backend, database, edge]
@@ -442,13 +443,13 @@ services:
       # Verification rebuilds the read models here, because SQLite cannot write to a network share.
       - scratch:/var/tmp
       - *archive
-      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:ro,z
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:ro
       # The status lists the damaged files that are kept in these two.
       - damaged:/damaged:ro
-      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:ro,z
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:ro
       # SQLite needs write access to lock these two databases.
-      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
-      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault
       - ${THIDUA_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backups}/scheduled:/backups/scheduled:z
       - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:z
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/founding:/founding:ro,z
@@ -565,12 +566,12 @@ services:
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}:/secrets:z
       - ${THIDUA_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backups}:/backups:z
       - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:z
-      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive
       - damaged:/damaged
-      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
-      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
-      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:z
-      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault
       # deploy/data-folder uses the rest. It marks the checkout, and looks for data that an earlier release has left in volumes.
       - .:/deploy:z
       - ${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}:/installation:z
@@ -633,7 +634,7 @@ services:
     secrets: [redis_url_vault, origin]
     configs: *authorities
     volumes:
-      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault
       - *archive
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}/founding:/founding:ro,z
       - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:ro,z
@@ -671,16 +672,16 @@ services:
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities
     volumes:
-      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
-      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
-      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}:/secrets:z
       - ${THIDUA_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backups}:/backups:z
       - ${THIDUA_BACKUP_KEYS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/backup-keys}:/keys:z
       # For deploy/repair.
       - damaged:/damaged
-      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:z
-      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault
       - ${THIDUA_VAULT_BACKUPS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/vault-backups}:/vault-backups:ro,z
       - .:/deploy:ro,z
       # Verification rebuilds the read models here, on disk. `run --rm` removes this anonymous volume.
@@ -713,10 +714,10 @@ services:
       THIDUA_INSIDE_COMPOSE: "true"
       TMPDIR: /var/tmp
     volumes:
-      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive:z
-      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence:z
-      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications:z
-      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault:z
+      - ${THIDUA_STORE_ARCHIVE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/archive}:/archive
+      - ${THIDUA_STORE_EVIDENCE:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/evidence}:/evidence
+      - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications
+      - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}:/secrets:z
       - .:/deploy:ro,z
       - /var/tmp

@@ -248,7 +248,8 @@ def test_what_cannot_be_rebuilt_is_in_the_data_folder_and_labelled() -> None:
     assert len(found) > 40
     for mount in found:
         assert f":-{DATA}/" in mount
-        assert mount.endswith((":z", ",z")), mount
+        assert mount.endswith((":z", ",z")) != ("THIDUA_STORE_" in mount), mount
+    assert f"{DATA}:/installation:z" in mounts
 
 
 def test_secrets_come_from_files_alone() -> None:
