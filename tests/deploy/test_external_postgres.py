@@ -65,7 +65,9 @@ def project(server, entries, request):
 @asynccontextmanager
 async def site(server, folder):
     url = address(server, "reader")
-    settings = ArchiveReaderSettings(origin="sandbox/thu", database_url=url, archive_dir=folder)
+    settings = ArchiveReaderSettings(
+        origin="sandbox/thu", database_url=url, archive_dir=folder, access="public"
+    )
     app = create_web(settings)
     async with app.router.lifespan_context(app):
         yield httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://site")

@@ -140,7 +140,8 @@ def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_no_setting_ope
             for name in ("web", "door", "ballots")
         }
 
-    assert modes_after_start(None) == {"public"}
+    assert modes_after_start(None) == {"members"}
+    assert modes_after_start("public") == {"public"}
     store_mode(tmp_path / "founding", "members")
     (tmp_path / "founding" / "founded.json").write_text('{"root_spki": "MFkw"}')
     assert modes_after_start(None) == modes_after_start("public") == {"members"}
