@@ -68,8 +68,8 @@ async def test_a_task_has_the_ids_that_its_event_needs(tmp_path_factory):
     ]
 
 
-@pytest.mark.parametrize("path", ["XYZ/tasks", "BVHTTDL/tasks", "XYZ/calendar.ics"])
-async def test_only_a_unit_has_tasks_and_a_calendar(march, path):
+@pytest.mark.parametrize("path", ["XYZ/tasks", "BVHTTDL/calendar.ics", "XYZ/calendar.ics"])
+async def test_only_an_office_has_tasks_and_only_a_unit_a_calendar(march, path):
     assert (await march.get(f"/v1/units/{path}")).status_code == 404
 
 
