@@ -87,7 +87,7 @@ async def test_a_missing_amount_is_a_gap_that_keeps_the_draft_notice(office):
 
 async def test_a_cluster_decides_its_own_title_and_does_not_submit_it(office):
     decision = await document(office, "quyet-dinh/co-luan-luu")
-    assert ("/QĐ-KTĐ" in decision, "TM. KHỐI THI ĐUA" in decision) == (True, True)
+    assert ("/QĐ-KTĐ" in decision, "TM. CỤM THI ĐUA" in decision) == (True, True)
     assert "GIÁM ĐỐC ĐƠN VỊ AA" in decision.replace("\N{NO-BREAK SPACE}", " ").upper()
     assert (
         f"Theo đề nghị của Hội nghị tại Biên bản số ……/BB-KTĐ ngày 25 tháng 11 năm {LAST_YEAR}."
