@@ -132,6 +132,11 @@ def test_a_person_puts_asks_and_gets_with_the_command(
     assert [(line["hash"], line["state"]) for line in lines] == [
         (sha256_of(path), "recorded") for path in files
     ]
+    assert lines[0]["citation"] == {
+        "sha256": sha256_of(files[0]),
+        "bytes": files[0].stat().st_size,
+        "name": sha256_of(files[0])[:8] + files[0].suffix,
+    }
     refused = run.invoke(app, [*put[:2], str(bad), *put[4:]])
     assert refused.exit_code == 3
     assert "EVIDENCE_TYPE" in refused.stdout

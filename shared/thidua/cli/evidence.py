@@ -12,6 +12,7 @@ from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, Url, identity, note
+from thidua.client._neutral_names import neutral_name
 from thidua.client.evidence import EvidenceFileError
 from thidua.client.uploads import EvidenceClient, NotTakenError
 from thidua.contracts._citations import FILE_HASH
@@ -45,6 +46,7 @@ Hash = Annotated[
     """
     Gửi tệp và in mã băm của từng tệp.
 
+    Chép `citation` của tệp vào `evidence` của sự kiện; tên trong đó là tên trung tính, vì sổ lưu vĩnh viễn.
     Nếu mất kết nối, chạy lại để gửi tiếp. Mã thoát 3: có tệp bị từ chối; 7: chưa vào sổ.
     """
 )
@@ -79,7 +81,7 @@ def put(
     """
     Upload files and print their hashes.
 
-    If the connection drops, run the command again to resume. Exit 3: a file was refused; 7: not in the log
+    Copy a file's `citation` into the event's `evidence`; its name is neutral, because the log is permanent. If the connection drops, run the command again to resume. Exit 3: a file was refused; 7: not in the log
     yet.
     """
     client = _create_client(key_file=key_file, kid=kid, origin=origin, url=url)
@@ -93,6 +95,13 @@ def put(
             result = client.put(path, unit=unit, subject=subject, wait=wait, on_progress=progress)
         except NotTakenError as error:
             result = {"state": "refused", "problem": error.document}
+        if result["state"] not in ("refused", "unrecorded"):
+            name = neutral_name(result["hash"], path.name)
+            result["citation"] = {
+                "sha256": result["hash"],
+                "bytes": path.stat().st_size,
+                "name": name,
+            }
         typer.echo(json.dumps({"file": str(path), **result}, ensure_ascii=False))
         if result["state"] in ("refused", "unrecorded"):
             exit_code = Exit.REFUSED
