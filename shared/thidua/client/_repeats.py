@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 from thidua.contracts import event_of
 from thidua.contracts._versions import all_wire_names
 from thidua.contracts.remedies import REMEDIES, Remedy
+from thidua.contracts.units import ScoringClosed
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.refusals import Code
 
@@ -36,9 +37,9 @@ def latest_about_item(connection: sqlite3.Connection, event: Outgoing) -> int | 
     remedy = kind and REMEDIES.get(kind)
     if kind is None or not isinstance(remedy, Remedy):
         return None
-    if not event.data:
-        # Such a step, as closing the scoring, concludes what was sent before it.
-        query = f"SELECT max(n) FROM events WHERE subject = ? AND {_COUNTS}"  # noqa: S608 - a constant
+    if event_of(event.type) is ScoringClosed:
+        # The authority may have reopened the scoring, of which later scores are the only sign here.
+        query = f"SELECT max(n) FROM events WHERE subject = ? AND service = 'units' AND {_COUNTS}"  # noqa: S608 - a constant
         [number] = connection.execute(query, (event.subject,)).fetchone()
         return None if number is None else int(number)
     key = {name: values[name] for name in remedy.key if isinstance(values.get(name), str | int)}

@@ -57,7 +57,8 @@ def client():
         (UNDO_PERIOD, None, True),
         (UNDO_PERIOD, PERIOD, False),
         (GRANT, GRANT_ENDED, False),
-        (events.ScoringClosed(), None, True),
+        (events.ScoringClosed(), events.RankingApproved(ranking=1), True),
+        (events.CycleOpened(), GRANT, True),
         (events.ScoringClosed(), PERIOD, False),
     ],
 )
