@@ -99,8 +99,8 @@ _DESCRIPTIONS: Final = {
         "the policy file, obtained through a separate channel",
     ),
     "read_token_file": both(
-        "sổ chỉ dành cho thành viên, cần tệp mã xem hoặc key_file và kid",
-        "a members-only log needs a read token's file, or key_file and kid",
+        "sổ chỉ dành cho thành viên, cần tệp mã xem do cơ quan chủ trì cấp, hoặc key_file và kid",
+        "a members-only log needs a read token's file from the authority, or key_file and kid",
     ),
     "door_key": both("khóa công khai của cổng tiếp nhận (SPKI)", "the door's public key (SPKI)"),
 }
