@@ -232,7 +232,7 @@ def test_an_unsent_draft_never_looks_done(page, offices):
     expect(state).to_contain_text("Chưa ký, chưa gửi gì. Đăng nhập xong, hãy bấm lại")
 
     page.goto(member.desk.url("/ban-lam-viec/CC"))
-    expect(page.locator("#browser-drafts summary")).to_contain_text("Chưa nộp")
+    expect(page.locator("#browser-drafts summary")).to_contain_text("Chưa xác nhận đã nộp")
     expect(page.locator("#browser-drafts li")).to_be_visible()
     expect(page.get_by_text("không có việc nào phải làm")).to_be_hidden()
 

@@ -10,7 +10,7 @@ const format = writer({ names: {}, yes: t("Có", "Yes"), no: t("Không", "No") }
 const ATTRIBUTES = {
   subject: { label: t("Thuộc", "For"), vocabulary: "subject" },
   onbehalfof: { label: t("Nhập thay cho", "On behalf of"), vocabulary: "unit" },
-  stated: { label: t("Ngày nhận", "Received on") },
+  stated: { label: t("Ngày nhận hoặc ngày diễn ra", "Received or done on") },
   document: { label: t("Theo văn bản", "Source document") },
   correction: { label: t("Lý do đính chính", "Reason for the correction") },
 };
