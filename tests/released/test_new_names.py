@@ -16,9 +16,9 @@ pytestmark = pytest.mark.slow
 
 ENTRANCE = """
 AsyncClient AuditReport Client Code Dropped FormFaultsError HistoryLostError IdUsedError ReadError Reading Recorded Refused
-RejectError Rejected Result RetryError StopError ThiduaError Trial Waiting audit_log connect events reads testing
+RejectError Rejected Result RetryError StopError ThiduaError Trial UnreadableEventError Waiting audit_log connect events reads testing
 """
-ADDED = set()
+ADDED = {"thidua.client.feed.UnreadableEventError"}
 """The public names that no recorded release has. The model of an event type needs no line."""
 
 

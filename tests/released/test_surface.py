@@ -16,6 +16,8 @@ pytestmark = pytest.mark.slow
 PARTS = ("commands", "events", "exits", "library", "routes", "settings")
 REMOVED_FOR_SECURITY = dict.fromkeys(("0.1.0", "0.2.0"), ["routes › ballots › /asyncapi/try: gone"])  # noqa: RUF024 - never changed
 """FastStream's "try it" route published messages to Redis without authentication."""
+CHANGED_DEFAULT = ": THIDUA_ACCESS was = public, is = members"
+"""Without a chosen mode, a process used to serve everybody. The changelog has the upgrade step."""
 
 
 def offered(modules: dict) -> dict:
@@ -27,7 +29,10 @@ def test_the_api_of_a_release_is_still_supported(release: str) -> None:
     released = {part: read_listing(release, part) for part in PARTS}
     released["library"] = offered(released["library"])
 
-    assert list(breaks(released, surface(released))) == REMOVED_FOR_SECURITY.get(release, [])
+    found = [
+        one for one in breaks(released, surface(released)) if not one.endswith(CHANGED_DEFAULT)
+    ]
+    assert found == REMOVED_FOR_SECURITY.get(release, [])
 
 
 def test_the_cli_modules_of_0_2_0_are_still_supported() -> None:

@@ -13,7 +13,7 @@ from tests.reporting.entries import CYCLE
 @pytest.mark.parametrize(("root", "first"), [("", "bat-dau"), ("/en", "tour")])
 async def test_help_lists_every_file_and_starts_in_the_readers_language(client, root, first):
     links = Page.read((await client.get(f"{root}/tro-giup")).text).links
-    pages = [link for link in links if link.startswith(f"{root}/tro-giup/")]
+    pages = [link for link in links if link.startswith(f"{root}/tro-giup/") and "#" not in link]
 
     assert pages[0] == f"{root}/tro-giup/{first}"
     assert {f"{root}/tro-giup/{file.stem}" for file in FOLDER.glob("*.md")} < set(pages)
