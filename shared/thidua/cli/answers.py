@@ -352,8 +352,8 @@ def _line_of(item: Item) -> str:
         )
     elif item.is_repeat:
         line += "\n\t" + both(
-            'Đây là kết quả của lần gửi trước. Muốn gửi thành sự kiện mới, hãy đặt "id" mới.',
-            'This is a repeat, with the earlier result. To send a new event, give it a new "id".',
+            'Trùng với một sự kiện đã xếp trước đó; đây là kết quả của sự kiện ấy. Muốn gửi thành sự kiện mới, hãy đặt "id" mới.',
+            'This is a repeat of an event queued before, and that event\'s result. To send a new event, give it a new "id".',
         )
     if item.state in (State.REFUSED, State.STUCK):
         line += f"\n\t{answer.get('code')}: " + both(

@@ -286,10 +286,15 @@ def send_event(
         queued = client._queue_all(events)
         blocked: dict[str, str] = {}
         try:
-            blocked = client.flush().held
+            flushed = client.flush()
         except RetryError as error:
             note(error)
         else:
+            blocked = flushed.held
+            # Nothing else would tell of an earlier event that this command has delivered.
+            for refused in flushed.refused:
+                if all(refused.n != item.n for item in queued):
+                    note(_line_of(refused))
             _note_delivery(client)
     items: list[Item] = [
         replace(client.outbox.item(item.n), is_repeat=item.is_repeat) for item in queued

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
@@ -29,8 +30,10 @@ state != 'dropped' AND (state != 'refused' OR json_extract(answer, '$.code') = '
 """
 
 
-def latest_about_item(connection: sqlite3.Connection, event: Outgoing) -> int | None:
-    """Return the number of the latest event that states, changes or withdraws the same item as *event*."""
+def latest_about_item(
+    connection: sqlite3.Connection, event: Outgoing, before: int = sys.maxsize
+) -> int | None:
+    """Return the number of the latest event *before* another that states, changes or withdraws the same item as *event*."""
     kind, values = event_of(event.type), event.data
     if kind is not None and issubclass(kind, Withdrawal):
         kind, values = _BY_WORD.get(values.get("event", "")), values.get("item", {})
@@ -39,8 +42,8 @@ def latest_about_item(connection: sqlite3.Connection, event: Outgoing) -> int | 
         return None
     if event_of(event.type) is ScoringClosed:
         # The authority may have reopened the scoring, of which later scores are the only sign here.
-        query = f"SELECT max(n) FROM events WHERE subject = ? AND service = 'units' AND {_COUNTS}"  # noqa: S608 - a constant
-        [number] = connection.execute(query, (event.subject,)).fetchone()
+        query = f"SELECT max(n) FROM events WHERE subject = ? AND service = 'units' AND n < ? AND {_COUNTS}"  # noqa: S608 - a constant
+        [number] = connection.execute(query, (event.subject, before)).fetchone()
         return None if number is None else int(number)
     key = {name: values[name] for name in remedy.key if isinstance(values.get(name), str | int)}
     stated = {f"$.{name}": value for name, value in key.items()}
@@ -48,10 +51,10 @@ def latest_about_item(connection: sqlite3.Connection, event: Outgoing) -> int | 
     numbers: list[int] = []
     for related in _related_types(kind):
         for name in all_wire_names(related):
-            numbers += _latest(connection, event.subject, name, stated)
+            numbers += _latest(connection, event.subject, name, stated, before)
         for name in _WITHDRAWAL_TYPES:
             numbers += _latest(
-                connection, event.subject, name, withdrawn | {"$.event": related.word()}
+                connection, event.subject, name, withdrawn | {"$.event": related.word()}, before
             )
     return max(numbers, default=None)
 
@@ -69,10 +72,16 @@ def _related_types(kind: type[EventData]) -> frozenset[type[EventData]]:
 
 
 def _latest(
-    connection: sqlite3.Connection, subject: str, wire_type: str, fields: Mapping[str, Any]
+    connection: sqlite3.Connection,
+    subject: str,
+    wire_type: str,
+    fields: Mapping[str, Any],
+    before: int,
 ) -> list[int]:
     """Return the number of the latest event of a type with these *fields*, if any. An omitted field may have any value."""
     matches = "AND coalesce(CAST(json_extract(data, ?) AS TEXT) = ?, TRUE) " * len(fields)
-    query = f"SELECT n FROM events WHERE subject = ? AND type = ? {matches} AND {_COUNTS} ORDER BY n DESC LIMIT 1"  # noqa: S608 - constants
+    query = f"SELECT n FROM events WHERE subject = ? AND type = ? AND n < ? {matches} AND {_COUNTS} ORDER BY n DESC LIMIT 1"  # noqa: S608 - constants
     values = [str(part) for field in fields.items() for part in field]
-    return [number for (number,) in connection.execute(query, (subject, wire_type, *values))]
+    return [
+        number for (number,) in connection.execute(query, (subject, wire_type, before, *values))
+    ]

@@ -14,6 +14,7 @@ stuck because of the publisher's key or origin needs no dropping: every attempt 
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from contextlib import contextmanager
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
@@ -234,8 +235,9 @@ class Outbox:
         with self._store.changing() as connection:
             # Under the write lock, so that a cancelled call cannot queue its event behind a later call's.
             stop_if_cancelled()
-            for event, service, text in checked:
-                item = _find_repeat(connection, event, text)
+            runs = _find_repeated_runs(connection, events) if len(events) > 1 else {}
+            for index, (event, service, text) in enumerate(checked):
+                item = runs.get(index) or _find_repeat(connection, event, text)
                 if item is None:
                     item = _insert_item(connection, event, service, text, time)
                 elif again and item.state is State.DROPPED:
@@ -509,12 +511,43 @@ def _find_repeat(connection: sqlite3.Connection, event: Outgoing, text: str) -> 
     if number is None:
         return None
     item = _load_item(connection, number)
-    has_same_attributes = item.correction == event.correction and item.paper == event.paper
-    if has_same_attributes and item.says(event.type, event.subject, json.loads(text)):
+    if _has_content(item, event, text):
         return item
     if item.id == event.id and item.state is not State.DROPPED:
         raise IdUsedError(event.id)
     return None
+
+
+def _find_repeated_runs(
+    connection: sqlite3.Connection, events: Sequence[Outgoing]
+) -> dict[int, Item]:
+    """
+    Return the stored items that *events* repeat, by index, where all of its events about an item are the latest stored ones.
+
+    One by one, each of two versions of a report would differ from the latest event, and be sent anew.
+    """
+    runs: defaultdict[int, list[int]] = defaultdict(list)
+    for index, event in enumerate(events):
+        if event.is_known_by_content and (latest := latest_about_item(connection, event)):
+            runs[latest].append(index)
+    repeated: dict[int, Item] = {}
+    for latest, indexes in runs.items():
+        found, before = {}, latest + 1
+        for index in reversed(indexes):
+            event = events[index]
+            number = latest_about_item(connection, event, before)
+            item = None if number is None else _load_item(connection, number)
+            if item is None or not _has_content(item, event, _encode_data(event)):
+                break
+            found[index], before = item, item.n
+        else:
+            repeated |= found
+    return repeated
+
+
+def _has_content(item: Item, event: Outgoing, text: str) -> bool:
+    has_same_attributes = item.correction == event.correction and item.paper == event.paper
+    return has_same_attributes and item.says(event.type, event.subject, json.loads(text))
 
 
 def _insert_item(

@@ -12,6 +12,7 @@ from tests.support.seeds import seeds
 from tests.units import scenarios
 from tests.units.year_2020 import CYCLE
 from thidua import events
+from thidua.client._outgoing import Outgoing
 from thidua.clock import parse_rfc3339
 from thidua.deciding import Refused
 from thidua.refusals import problem
@@ -232,3 +233,26 @@ def test_the_report_that_was_queued_last_is_in_force_whatever_happens_between(cl
         site.from_clerk("Đồng hồ chạy trước", site.now + timedelta(days=30))
         unit.pass_time()
         assert unit.publish("Bản cuối")
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "sent_anew"),
+    [
+        ("ab", "ab", ""),
+        ("ab", "ba", "a"),
+        ("ab", "cb", "cb"),
+        ("a", "aba", "ba"),
+        ("aba", "aba", ""),
+    ],
+)
+def test_a_file_with_several_versions_of_an_item_is_a_repeat_as_a_whole(
+    client, first, second, sent_anew
+):
+    def send(summaries):
+        file = [Outgoing.of("report-submitted", CYCLE, report(summary)) for summary in summaries]
+        with client._open_sender(10) as sender:
+            return sender._queue_all(file)
+
+    send(first)
+
+    assert "".join(item.data["summary"] for item in send(second) if not item.is_repeat) == sent_anew
