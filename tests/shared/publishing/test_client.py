@@ -183,7 +183,9 @@ def test_a_read_stays_on_the_site():
 def test_the_released_client_still_takes_an_empty_id_for_none():
     event = report()
     with thidua.testing.FakeClient()._open_sender(10) as sender:
-        items = [sender.publish(event.TYPE, SUBJECT, event, event_id="", again=True) for _ in range(2)]
+        items = [
+            sender.publish(event.TYPE, SUBJECT, event, event_id="", again=True) for _ in range(2)
+        ]
     assert [item.answer["position"] for item in items] == [1, 2]
 
 
