@@ -444,7 +444,7 @@ def test_backup_and_restore_answer_and_refuse_in_the_chosen_language(
     monkeypatch.setenv("THIDUA_LANGUAGE", language)
     folder = tmp_path / "backup"
     keys = ("--keys", str(tmp_path / "keys"))
-    results = [played.house.backup(folder, *keys), played.house.backup(folder)]
+    results = [played.house.backup(folder, "--plain-keys", *keys), played.house.backup(folder)]
     assert "khóa: cất riêng / keys: kept apart" in read_manifest(folder).absent
     (tmp_path / "new").mkdir()
     with own_redis() as redis:

@@ -140,6 +140,8 @@ def _fields_given_by_rules(ledger: Ledger, task: Task) -> set[str]:
     if isinstance(data, u.PointsAdjusted):
         is_listed = _has_listed_points(ledger, task.offer.subject, data.adjustment)
         return {"points"} if is_listed else set()
+    if isinstance(data, b.DossierReturned):
+        return {"missing"}
     if isinstance(data, b.BallotOpened) and not data.conference:
         # Without a meeting, a roll call is the only way of voting that this form opens.
         return {"mode"}
