@@ -53,7 +53,7 @@ def test_cycles_read_back_from_disk_give_the_same_decisions_and_states(
     ("new_node", "link"),
     [
         (lambda event, rest: EventWithDocumentToSign(event, None, rest), "before"),
-        (lambda event, rest: Step(date(2020, 1, 1), event, False, replaced=rest), "replaced"),
+        (lambda event, rest: Step(date(2020, 1, 1), event, None, False, replaced=rest), "replaced"),
     ],
     ids=["dataclass", "named tuple"],
 )

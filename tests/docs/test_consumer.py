@@ -7,7 +7,7 @@ from threading import Barrier
 from types import SimpleNamespace
 
 import thidua
-from tests.docs.test_handler_tests import program_with
+from tests.docs.consumer_programs import program_with
 
 REPORT = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")
 

@@ -5,16 +5,8 @@ import sys
 
 import pytest
 
-from tests.docs.markdown_pages import ROOT, blocks
-
-PROGRAMS = [
-    block.text for block in blocks(ROOT / "docs/consuming-events.md") if block.language == "python"
-]
-
-
-def program_with(text):
-    [program] = [program for program in PROGRAMS if text in program]
-    return program
+from tests.docs.consumer_programs import program_with
+from tests.docs.markdown_pages import ROOT
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from tests.ballots import conference_2020 as conference
 from tests.pledges import scenarios as pledges
 from tests.units import scenarios as units
 from tests.units import year_2020 as year
-from tests.units.test_periods import by_quarters
+from tests.units.periods import by_quarters
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts import upcast

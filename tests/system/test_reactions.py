@@ -92,7 +92,7 @@ def test_v10_a_corrected_score_makes_ranking_and_eligibility_2_and_the_conferenc
     assert [one.version for one in together.told(u.RankingConsolidated)] == [1, 2]
     assert [one.ranking for one in together.told(b.EligibilityDetermined)] == [1, 2]
     outdated = together.publish_event("2020-11-21 09:40", year.CHAIR, call("co-bo", "LCA"))
-    assert_refused(outdated, Code.STATE_FORBIDS, needed="scores-accepted")
+    assert_refused(outdated, Code.RANKING_OUTDATED, given=1, expected=2)
     again = b.ScoresAccepted(conference=CONFERENCE, ranking=2)
     together.accepts("2020-11-21 09:45", year.CHAIR, again)
     together.accepts("2020-11-21 09:50", year.CHAIR, call("co-bo", "LCA"))

@@ -3,37 +3,21 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.units import scenarios
 from tests.units import year_2020 as year
+from tests.units.periods import FIRST, by_quarters
 from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV2
-from thidua.contracts.organisation import Organisation, Period
+from thidua.contracts.organisation import Organisation
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
 from thidua.testing.story import local
 
-if TYPE_CHECKING:
-    from services.units.domain import Cycle
-    from thidua.testing.story import Story
-
 AT = "2020-04-03 08:00"
-FIRST = Period(code="quy-1", name_vi="Quý I", last_month=3, days=10)
-
-
-def by_quarters() -> Story[Cycle]:
-    """The cluster of 2020, whose authority asks for a report on the first quarter."""
-    story = scenarios.registered()
-    said = u.ClusterOrganised(
-        cluster="BGPB", year=2020, basis="QĐ 3", organisation=Organisation(periods=(FIRST,))
-    )
-    accept(story, "2020-03-31 08:00", year.MINISTRY, said, year.AUTHORITY)
-    return story
 
 
 def test_a_unit_reports_on_a_period_that_its_cluster_has_and_on_no_other() -> None:

@@ -1,7 +1,5 @@
 """The hand-over to next year's chair, and the office to which each secretary's records are credited."""
 
-import html
-import json
 import re
 
 import pytest
@@ -9,6 +7,7 @@ import pytest
 from services.portal.core.rendering.navigation import CYCLE_PAGES
 from tests.portal.features.conference.hall import PLEDGE
 from tests.portal.features.hand_over.elected import NEXT, after_conference
+from tests.portal.features.hand_over.handing_over import GRANT, NEW_YEAR, PAGE, hand_over, read
 from tests.portal.features.hand_over.secretary import secretary
 from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import CYCLE, KEEPS_VERSION, day, new_cluster, text_of
@@ -17,24 +16,6 @@ from tests.support.clock import LAST_YEAR
 from thidua.client._invitation_link import InvitationLink
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
-
-PAGE = f"{AUTHORITY}/ban-giao/{NEXT}"
-GRANT = {"ban-giao/nhap-thay": "yes"}
-NEW_YEAR = day("1/1", LAST_YEAR + 1)
-
-
-async def read(office, path, prefix=""):
-    response = await office.client.get(f"{prefix}/ban-lam-viec/{path}")
-    assert response.status_code == 200, path
-    return text_of(response.text)
-
-
-async def hand_over(office, typed):
-    response = await office.client.post(f"/ban-lam-viec/{PAGE}", data=typed)
-    assert response.status_code == 200, text_of(response.text)
-    events = json.loads(html.unescape(re.search('data-events="([^"]*)"', response.text)[1]))
-    office.send(events)
-    return [event["type"].split(".")[2] for event in events]
 
 
 def report(unit):

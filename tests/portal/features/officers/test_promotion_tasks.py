@@ -6,7 +6,7 @@ import pytest
 from lxml import html
 
 from tests.portal.features.hand_over.elected import NEXT, after_conference
-from tests.portal.features.hand_over.test_hand_over import GRANT, NEW_YEAR, hand_over, read
+from tests.portal.features.hand_over.handing_over import GRANT, NEW_YEAR, hand_over, read
 from tests.portal.features.officers.vacancies import morning
 from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.following.clerk import VISIBLE

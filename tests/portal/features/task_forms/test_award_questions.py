@@ -6,7 +6,7 @@ import lxml.html
 import pytest
 
 from tests.portal.features.task_forms.award_decision import events
-from tests.portal.features.task_forms.test_rejected_awards import (
+from tests.portal.features.task_forms.awarding import (
     DESK,
     TITLE,
     appraise,

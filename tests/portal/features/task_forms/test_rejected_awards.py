@@ -6,53 +6,37 @@ import lxml.html
 import pytest
 
 from services.portal.core.desk.tasks import available_tasks
+from tests.portal.features.task_forms.awarding import (
+    ALL,
+    DESK,
+    SENT,
+    TITLE,
+    appraise,
+    decision,
+    propose,
+    rows,
+    send,
+    submit,
+)
 from tests.portal.features.workspace.office import (
     CYCLE,
     cluster_events,
     day,
-    new_cluster,
     scores,
     text_of,
 )
 from tests.portal.features.workspace.year_end import FILE, MET, YEAR, votes
-from tests.portal.support.open_desk import AUTHORITY
 from tests.support.clock import LAST_YEAR, real_now
 from thidua.contracts import ballots as b
 
-DESK = f"/ban-lam-viec/{AUTHORITY}"
-ALL = f"{DESK}/cung-luc/award-decided.{LAST_YEAR}"
 OTHER = CYCLE.replace("K1", "K2")
-TITLE = "bang-khen-bo"
-SENT = {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")}
 NOT_QUALIFIED = "hồ sơ được thẩm định là chưa đủ điều kiện"
 OUTVOTED = "không đủ số phiếu tán thành của Hội đồng"
-
-
-def send(office, kind, cycle=CYCLE, **data):
-    office.send([{"type": kind.TYPE, "subject": cycle, "data": data}])
-
-
-def appraise(office, unit, result, cycle=CYCLE):
-    arrived = f"{LAST_YEAR}-11-29"
-    send(office, b.DossierReceived, cycle, unit=unit, postmark=arrived, received_on=arrived)
-    send(office, b.DossierAppraised, cycle, unit=unit, result=result, reason="Theo tiêu chuẩn")
 
 
 def vote(office, title, cycle=CYCLE, **counts):
     held_on = f"{LAST_YEAR}-12-20"
     send(office, b.CouncilVoted, cycle, title=title, held_on=held_on, present=13, votes=counts)
-
-
-def decision(unit):
-    key = f"quyet-dinh/{unit}/{TITLE}"
-    return {f"{key}/so": "05/QĐ-B", f"{key}/ngay": day("30/12"), f"{key}/tep": FILE}
-
-
-async def propose(folder, rules):
-    office = new_cluster(folder)
-    await office.sign(rules | MET | votes("co-bo", CC=4) | votes(TITLE, BB=4, AA=4))
-    await office.sign(SENT)
-    return office
 
 
 @pytest.fixture
@@ -76,24 +60,8 @@ def approved(proposed):
     return proposed
 
 
-async def rows(office, path=ALL):
-    """Return each row's name, text and tick, by unit."""
-    page = lxml.html.fromstring((await office.client.get(path)).raise_for_status().text)
-    found = ((box, box.getparent().text_content()) for box in page.xpath("//input[@name='viec']"))
-    return {
-        text.partition("Đơn vị ")[2][:2]: (box.get("value"), text, box.checked)
-        for box, text in found
-    }
-
-
 async def ticked(office, path=ALL):
     return {unit for unit, (*_, is_ticked) in (await rows(office, path)).items() if is_ticked}
-
-
-async def submit(office, unit, **more):
-    name, *_ = (await rows(office))[unit]
-    typed = {"decision": "05/QĐ-B", "decided_on": day("30/12"), "document": FILE}
-    return await office.client.post(ALL, data=typed | {"viec": name} | more)
 
 
 async def test_the_bulk_form_ticks_no_rejected_unit_and_says_why(rejected):

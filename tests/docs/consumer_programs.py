@@ -1,0 +1,12 @@
+"""The programs of the manual's page on consuming events."""
+
+from tests.docs.markdown_pages import ROOT, blocks
+
+PROGRAMS = [
+    block.text for block in blocks(ROOT / "docs/consuming-events.md") if block.language == "python"
+]
+
+
+def program_with(text):
+    [program] = [program for program in PROGRAMS if text in program]
+    return program
