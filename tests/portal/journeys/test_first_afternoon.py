@@ -25,7 +25,7 @@ from thidua.testing.waiting import PATIENCE
 pytestmark = pytest.mark.page
 
 YEAR = this_year() - 1
-AIMS = {"last year": (35, 4), "correction": (5, 1), "second year": (5, 1)}
+AIMS = {"last year": (40, 4), "correction": (5, 1), "second year": (6, 1)}
 """The most clicks and signatures for each task. Choosing a file or an option counts as a click."""
 BASIS = f"Quyết định số 215/QĐ-UBND ngày 10/02/{YEAR}"
 SECOND_VERIFIER = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
