@@ -84,16 +84,15 @@ async def test_what_is_signed_is_what_was_filled_in_and_the_log_already_knows(
     assert "<b>" not in answer.text
 
 
-async def test_a_report_without_text_or_file_is_taken_and_what_readers_miss_is_said(
+async def test_a_report_without_text_or_file_needs_a_tick(
     visitor: httpx.AsyncClient,
 ) -> None:
     path = await form_of(visitor, "report-submitted")
     empty = (await visitor.post(path, data={"summary": " "})).text
     assert "sổ sẽ nhận" in empty
-    assert "Báo cáo không có phần tóm tắt." in empty
-    assert "Báo cáo không có tệp nào kèm theo." in empty
+    assert "Nộp báo cáo không có nội dung" in empty
     told = (await visitor.post(path, data={"summary": "Hoàn thành các chỉ tiêu"})).text
-    assert "không có phần tóm tắt" not in told
+    assert "Nộp báo cáo không có nội dung" not in told
 
 
 async def test_what_looks_like_a_persons_data_is_asked_about_before_anything_is_signed(
