@@ -146,7 +146,7 @@ def test_a_resent_vote_must_not_replace_the_units_later_vote(
         operator.record(phone.sign(event["type"], CYCLE, against, time=time), time)
     operator.record(vote.jws, at("11-21 09:47"))
 
-    assert operator.entry(vote.jws).is_recorded
+    assert operator.entry(vote.jws).is_recorded != has_changed_vote
     with auditing_repairs(tmp_path) as audit:
         assert audit(operator).kind == kind
 

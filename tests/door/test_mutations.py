@@ -183,7 +183,7 @@ def at_the_border(raw: bytes) -> str:
         said = Envelope.model_validate_json(jws.payload)
         assert event[4:7] == (said.subject, said.type, said.id)
         assert event.time.isoformat() == said.time.isoformat()
-        sandbox_arrival_ms(None, event, sandbox=True, clock_ms=0)
+        sandbox_arrival_ms(None, event, sandbox=True, clock_ms=0, advanced_ms=0)
     except NotAdmittedError as error:
         return answered(error)
     match read_item(InboxItem("1-0", 1_700_000_000_000, raw)).read:

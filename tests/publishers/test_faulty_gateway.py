@@ -211,6 +211,7 @@ NOT_COVERED = {
     "vault erase": "needs a vault and direct access to Redis",
     "log correct-clock": "needs a log whose clock has jumped by a week",
     "log replace-door-key": "replaces the key of the site that all cases share",
+    "key invite": "makes a new link on every run",
     "log invite": "makes a new link and revokes the last one on every run",
 }
 WITH_AN_ADDRESS_ARGUMENT = {"key join", "verify", "archive copy", "archive policy"}

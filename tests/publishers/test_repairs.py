@@ -25,7 +25,8 @@ def test_a_rejected_publishers_events_are_sent_after_the_repair(tmp_path, monkey
 
     def check_rejected(client, code, words):
         wait_until(lambda: client.dry_run(REPORT, YEAR).code == code, code)
-        for result in (client.publish(REPORT, YEAR), client.publish(REPORT, YEAR), *client.flush()):
+        sent = [client.publish(REPORT, YEAR, again=True) for _ in range(2)]
+        for result in (*sent, *client.flush()):
             assert (result.state, result.code) == ("rejected", code)
             assert words in result.reason
         done = CliRunner().invoke(outbox.app, ["flush", "--patience", "600"])

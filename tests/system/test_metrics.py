@@ -119,6 +119,7 @@ async def shop(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Shop]:
             redis_url=url,
             database_url=SecretStr(f"sqlite:///{folder}/read.sqlite3"),
             archive_dir=folder / "archive",
+            access="public",
             signing_key=SecretStr(checkpoints),
         )
         for name, app in (("units", units_app(units)), ("reporting", reporting_app(reporting))):

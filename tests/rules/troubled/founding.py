@@ -33,7 +33,8 @@ def found_cluster(year, **organisation):
         year.enter("SYT", "membership-started", unit=unit, valid_from=_SINCE, **cluster)
         record.joined[unit] = _SINCE
     # The salary rises shortly before the decisions, or between their date and their entry.
-    record.salaries = {_SINCE: 1_800_000, record.day(year.rng.choice((332, 340))): 2_340_000}
+    record.salaries = {_SINCE: 1_800_000, date(2024, 7, 1): 2_340_000}
+    record.salaries[record.day(year.rng.choice((332, 340)))] = 2_530_000
     for since, amount in record.salaries.items():
         year.enter("SYT", "base-salary-set", amount=amount, valid_from=since, basis="NĐ 3")
 
