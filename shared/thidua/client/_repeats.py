@@ -1,4 +1,4 @@
-"""The search for an outbox's latest event about an item, by which a repeated call without an ID is recognised."""
+"""The searches of an outbox by which a repeated call without an ID is recognised."""
 
 from __future__ import annotations
 
@@ -6,20 +6,28 @@ import sys
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua.clock import parse_rfc3339
 from thidua.contracts import event_of
 from thidua.contracts._versions import all_wire_names
 from thidua.contracts.remedies import REMEDIES, Remedy
-from thidua.contracts.units import ScoringClosed
+from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, ScoringClosed
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding._late_deliveries import REPLACEABLE
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
     import sqlite3
     from collections.abc import Mapping
+    from datetime import datetime
 
     from thidua.client._outgoing import Outgoing
     from thidua.contracts import EventData
 
+RETURN_REASON: Final = "Gửi lại một bản đã gửi trước đó"
+"""The public reason of the correction with which an outbox returns to an earlier report."""
+
+# A score sheet is missing, because its correction would change points after the cross-check.
+_DATED: Final = (ReportSubmittedV3, PeriodReportedV2)
 _BY_WORD: Final = {kind.word(): kind for kind in REMEDIES}
 _WITHDRAWAL_TYPES: Final = all_wire_names(
     *(kind for kind in REMEDIES if issubclass(kind, Withdrawal))
@@ -57,6 +65,33 @@ def latest_about_item(
                 connection, event.subject, name, withdrawn | {"$.event": related.word()}, before
             )
     return max(numbers, default=None)
+
+
+def event_to_send(
+    connection: sqlite3.Connection, event: Outgoing, text: str, now: datetime
+) -> tuple[Outgoing, datetime]:
+    """
+    Return *event*, whose data is *text*, as it is to be signed, and its time.
+
+    A call that returns to an earlier version of a submission may be a change of mind, or a job that sends all
+    versions on each run. It is sent, but must do no harm if it is the job's. So it takes the latest version's time,
+    by which the judge protects what somebody else has sent since, and a report becomes a correction, which keeps its date.
+    """
+    kind = event_of(event.type)
+    if not event.is_known_by_content or kind not in REPLACEABLE:
+        return event, now
+    query = f"SELECT 1 FROM events WHERE subject = ? AND type = ? AND data = ? AND {_COUNTS}"  # noqa: S608 - a constant
+    if connection.execute(query, (event.subject, event.type, text)).fetchone() is None:
+        return event, now
+    latest = latest_about_item(connection, event)
+    query = "SELECT type, data, time FROM events WHERE n = ?"
+    latest_type, latest_text, time = connection.execute(query, (latest,)).fetchone()
+    if event_of(latest_type) is not kind or latest_text == text:
+        # After a withdrawal, or with other attributes, the call says something new.
+        return event, now
+    if kind in _DATED and event.correction is None and not event.paper:
+        event = event._replace(correction=RETURN_REASON)
+    return event, parse_rfc3339(time)
 
 
 @cache

@@ -104,6 +104,7 @@ def _trial_of_repeat(receipt: dict[str, Any]) -> Trial:
 def _ask_server(client: PublisherClient, event: Outgoing) -> Reply:
     """Send the trial, and repeat it if another worker's event has moved the key's chain in the meantime."""
     service = CONTRACTS[event.type].service
+    event, time = client.outbox._event_to_send(event, client.now())
     for _ in range(_ATTEMPTS):
         head = client.door.head(client.publisher.kid, service)
         signer = replace(client.publisher, heads={service: head})
@@ -112,7 +113,7 @@ def _ask_server(client: PublisherClient, event: Outgoing) -> Reply:
             event.type,
             event.subject,
             event.data,
-            time=client.now(),
+            time=time,
             event_id=event.id,
             correction=event.correction,
             **event.paper,

@@ -25,7 +25,7 @@ from thidua._ownership import create_for_folder_owner
 from thidua.client._call import stop_if_cancelled
 from thidua.client._holds import is_signer_fault
 from thidua.client._outgoing import Outgoing
-from thidua.client._repeats import latest_about_item
+from thidua.client._repeats import RETURN_REASON, event_to_send, latest_about_item
 from thidua.client.door_client import NoTypeError
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
 from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
@@ -239,7 +239,8 @@ class Outbox:
             for index, (event, service, text) in enumerate(checked):
                 item = runs.get(index) or _find_repeat(connection, event, text)
                 if item is None:
-                    item = _insert_item(connection, event, service, text, time)
+                    sent, signed_at = event_to_send(connection, event, text, time)
+                    item = _insert_item(connection, sent, service, text, signed_at)
                 elif again and item.state is State.DROPPED:
                     item = _reopen_item(connection, item)
                 else:
@@ -251,6 +252,11 @@ class Outbox:
         """Raise what :meth:`queue` would, without storing anything. Return the item that *event* repeats, if any."""
         with self._store.reading() as connection:
             return _find_repeat(connection, event, _encode_data(event))
+
+    def _event_to_send(self, event: Outgoing, now: datetime) -> tuple[Outgoing, datetime]:
+        """Return *event* as :meth:`_queue_all` would store it, and its time."""
+        with self._store.reading() as connection:
+            return event_to_send(connection, event, _encode_data(event), now)
 
     def _stored_answer(self, number: int) -> dict[str, Any] | None:
         """Return an event's last answer, including a receipt that :meth:`reopen` has kept but its item hides."""
@@ -546,7 +552,8 @@ def _find_repeated_runs(
 
 
 def _has_content(item: Item, event: Outgoing, text: str) -> bool:
-    has_same_attributes = item.correction == event.correction and item.paper == event.paper
+    reasons = {event.correction, event.correction or RETURN_REASON}
+    has_same_attributes = item.correction in reasons and item.paper == event.paper
     return has_same_attributes and item.says(event.type, event.subject, json.loads(text))
 
 

@@ -121,11 +121,16 @@ class JudgedSite(FakeSite):
         self.start = scenarios.registered()
         self.reports = {}
 
-    def decide(self, data, signed, kid):
+    def story(self):
         story = self.start.branch()
         for event in self.reports.values():
             story._record_event(event)
-        event = story.event(self.now, "/units/LCA", data)._replace(time=signed, kid=kid)
+        return story
+
+    def decide(self, data, signed, kid, correction=None):
+        story = self.story()
+        event = story.event(self.now, "/units/LCA", data)
+        event = event._replace(time=signed, kid=kid, correction=correction)
         judgement = story.judge.judge(event, story.fold.view(), self.now)
         if isinstance(judgement, Refused):
             return problem(judgement.code, judgement.facts)
@@ -136,9 +141,8 @@ class JudgedSite(FakeSite):
         signed = parse_jws(token)
         if signed.hash not in self._receipts:
             sent = json.loads(signed.payload)
-            refusal = self.decide(
-                report(sent["data"]["summary"]), parse_rfc3339(sent["time"]), signed.kid
-            )
+            data, time = report(sent["data"]["summary"]), parse_rfc3339(sent["time"])
+            refusal = self.decide(data, time, signed.kid, sent.get("correction"))
             self.refusals.extend([refusal] if refusal else [])
         return super()._append(token)
 
@@ -155,7 +159,8 @@ class JudgedSite(FakeSite):
     @property
     def in_force(self):
         last = self.reports[max(self.reports)]
-        return last.data.summary, last.rx
+        cycle = self.story().state
+        return last.data.summary, cycle.reports["LCA", "yearly"].arrived
 
 
 class Unit:
@@ -233,6 +238,48 @@ def test_the_report_that_was_queued_last_is_in_force_whatever_happens_between(cl
         site.from_clerk("Đồng hồ chạy trước", site.now + timedelta(days=30))
         unit.pass_time()
         assert unit.publish("Bản cuối")
+
+
+@pytest.mark.parametrize("versions", ["ab", "abc", "aba", "abab"])
+def test_a_job_that_sends_all_versions_on_each_run_changes_no_date_and_no_newer_report(
+    client, versions
+):
+    def run_job():
+        unit.pass_time()
+        return [unit.publish(summary) for summary in versions]
+
+    with time_machine.travel(0, tick=False) as clock:
+        unit = Unit(client, clock)
+        assert all(run_job())
+        first = unit.site.in_force
+        assert first == (versions[-1], unit.site.now)
+
+        for _ in range(2):
+            assert all(run_job())
+            assert unit.site.in_force == first
+
+        unit.pass_time()
+        unit.submit("Bản của văn thư")
+        clerks = unit.site.in_force
+        for _ in range(2):
+            assert run_job()[-1].code == "NEWER_IN_FORCE"
+            assert unit.site.in_force == clerks
+
+        assert client.publish(report("a"), CYCLE, again=True)
+        assert unit.site.in_force == ("a", unit.site.now)
+
+
+@pytest.mark.parametrize(
+    ("between", "is_correction"), [([report("b")], True), ([report("b"), TAKE_BACK], False)]
+)
+def test_a_return_to_an_earlier_report_is_a_correction_unless_it_follows_a_withdrawal(
+    client, between, is_correction
+):
+    for event in (report("a"), *between, report("a")):
+        assert not client.publish(event, CYCLE).is_repeat
+
+    assert bool(client.recorded[-1].correction) == is_correction
+    assert client.publish(report("a"), CYCLE).is_repeat
 
 
 @pytest.mark.parametrize(
