@@ -43,9 +43,10 @@ def client(wrap, fake):
 @asynccontextmanager
 async def silent_site():
     """Yield the address of a site that never answers, and the set of its open requests."""
-    requests = set()
+    requests, connections = set(), []
 
     async def hold(reader, writer):
+        connections.append(writer)
         await reader.readuntil(b"\r\n\r\n")
         requests.add(writer)
         await reader.read()
@@ -54,6 +55,10 @@ async def silent_site():
 
     async with await asyncio.start_server(hold, "127.0.0.1", 0) as server:
         yield f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", requests
+    # Otherwise a connection that is still open fails whichever test collects it as garbage.
+    for writer in connections:
+        writer.close()
+    await asyncio.gather(*(writer.wait_closed() for writer in connections), return_exceptions=True)
 
 
 def test_the_async_client_has_every_method_with_the_same_parameters():
