@@ -71,14 +71,21 @@ def test_programs_open_a_year_and_elect_the_next_chair(tmp_path):
         send(
             "AA", events.PledgeDrafted, {"version": 1, "theme": "Giao ước", "text": "Cùng thi đua."}
         )
+
+        def send_both_versions(unit):
+            for summary in ("Dự thảo", "Báo cáo"):
+                report = {"unit": unit, "kind": "yearly", "summary": summary}
+                send(unit, events.ReportSubmitted, report)
+
         for unit in UNITS:
             if unit == "EE":
                 advance("2127-11-03")
             send(unit, events.PledgeSigned, {"unit": unit, "version": 1, "signer_role": "Giám đốc"})
-            send(
-                unit, events.ReportSubmitted, {"unit": unit, "kind": "yearly", "summary": "Báo cáo"}
-            )
+            send_both_versions(unit)
         assert str(units["EE"].read_reports(year)[0].rx.date()) == "2127-11-03"
+        send_both_versions("DD")
+        [punctual] = units["DD"].read_reports(year)
+        assert (punctual.summary, str(punctual.rx.date())) == ("Báo cáo", "2127-01-05")
         for number, unit in enumerate(UNITS):
             marks = [
                 {"criterion": "I", "points": str(70 - number)},
@@ -103,3 +110,21 @@ def test_programs_open_a_year_and_elect_the_next_chair(tmp_path):
         elected = next(units["EE"].follow(events.ChairElected, after=last.position))
         assert elected.data.unit == "CC"
         assert "officer-recognised" in {task.event for task in authority.read_tasks()}
+
+        advance("2128-01-05")
+        year = year.replace("2127", "2128")
+        lines = {
+            line["type"]: line
+            for line in map(json.loads, text.replace("2027", "2128").splitlines())
+        }
+        run(
+            office,
+            "event",
+            "send",
+            "-",
+            stdin="\n".join(
+                json.dumps(lines[name]) for name in ("regulation-issued", "cycle-opened")
+            ),
+        )
+        send("CC", events.RulebookAdopted, lines["rulebook-adopted"]["data"])
+        send("CC", events.PledgeDrafted, {"version": 1, "theme": "Giao ước", "text": "Năm mới."})

@@ -73,7 +73,13 @@ def problem_reason(problem: dict[str, Any]) -> str:
     elif problem.get("code") == Code.SIGN_IN_REQUIRED:
         fix_vi = "Hãy kiểm tra origin, kid và key_file trong thidua.toml."
         fix_en = "Check origin, kid and key_file in thidua.toml."
-    return both(f"{problem.get('detail_vi')} {fix_vi}", f"{problem.get('detail_en')} {fix_en}")
+    detail_vi = f"{problem.get('detail_vi')}"
+    detail_en = f"{problem.get('detail_en')}"
+    # A form shows a rule's refusal beside its field, so the sentence does not name the field.
+    if (path := problem.get("path")) and path.startswith("/data/") and path not in detail_en:
+        detail_vi += f" Trường: {path}."
+        detail_en += f" Field: {path}."
+    return both(f"{detail_vi} {fix_vi}", f"{detail_en} {fix_en}")
 
 
 def busy_hold(code: str, after: float) -> Hold:

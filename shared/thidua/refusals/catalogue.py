@@ -1621,12 +1621,12 @@ _ROWS: Final = (
         vi=(
             "Việc này đã được ghi nhận",
             "Đã có: {what}.",
-            "Không cần gửi lại. Nếu cần thay đổi, dùng sự kiện điều chỉnh.",
+            "Nếu đúng ý bạn thì không cần gửi lại. Nếu cần thay đổi, dùng sự kiện điều chỉnh.",
         ),
         en=(
             "This is already recorded",
             "Already recorded: {what}.",
-            "Nothing more is needed. To change it, send a correcting event.",
+            "If that is what you meant, nothing more is needed. To change it, send a correcting event.",
         ),
     ),
     _define_refusal(

@@ -189,6 +189,12 @@ def test_the_released_client_still_takes_an_empty_id_for_none():
     assert [item.answer["position"] for item in items] == [1, 2]
 
 
+def test_a_rules_refusal_names_its_field():
+    client = thidua.testing.FakeClient()
+    client.refuse_next("DATE_INVALID", path="/data/closes", given="", expected="2021")
+    assert "Field: /data/closes." in client.publish(report(), SUBJECT).reason
+
+
 def test_a_repeated_refusal_is_called_the_earlier_one():
     client = thidua.testing.FakeClient()
     client.refuse_next("DEADLINE_PASSED")
