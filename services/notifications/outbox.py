@@ -8,9 +8,10 @@ repeats it with the same ``Message-ID``.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
-from contextlib import AbstractContextManager
-from dataclasses import dataclass
+from contextlib import AbstractContextManager, suppress
+from dataclasses import dataclass, field
 from datetime import timedelta
+from functools import partial
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
@@ -22,16 +23,21 @@ from services.notifications.address_book import find_addresses
 from services.notifications.back_off import retry_delay
 from services.notifications.letters import Letter, Site, render_body, render_subject
 from services.notifications.smtp import (
+    MOST_COPIES,
     Mail,
     MailRefusedError,
+    ReplyAwaitedError,
+    SenderRefusedError,
     SendingRefusedError,
     SmtpUnavailableError,
+    UnconfirmedError,
 )
 from services.notifications.store import addresses, mails, set_variable
 from services.reporting.withholding import WITHHELD
 from thidua.clock import from_ms, to_ms
 
 if TYPE_CHECKING:
+    from concurrent.futures import Future
     from datetime import datetime
 
     from sqlalchemy import Connection, Select
@@ -53,6 +59,16 @@ DIGEST_LIFETIME: Final = timedelta(hours=20)
 RETENTION: Final = timedelta(days=30)
 INTERRUPTED: Final = "interrupted: "
 """The start of the error of a mail at which the connection broke. Either the server or the recipient is the cause."""
+AWAITED: Final = "awaiting the server's reply"
+"""The error of a mail that the server has received in full. Other mail to its address waits."""
+UNCONFIRMED: Final = "sent, but not confirmed: "
+"""The start of the error of a mail that is not sent again, because the server may have delivered each copy."""
+_UNCONFIRMED_COPIES: Final = "unconfirmed_copies"
+"""The variable that counts, for each unsent mail, the copies to which the server never replied."""
+_MOST_INTERRUPTIONS: Final = 24
+"""A mail that is older than ``RETRY_PERIOD`` fails at an interruption if it was tried this often."""
+_MOST_AWAITED: Final = 8
+"""The number of connections that may wait for a reply at the same time."""
 _BATCH: Final = 20
 
 
@@ -114,10 +130,12 @@ class Outbox:
     store: Store
     site: Site
     ended_units: Callable[[datetime], Collection[str]] = lambda _: ()
+    _replies: dict[str, Future[None]] = field(default_factory=dict, init=False)
 
     def pending(self) -> list[Mail]:
         """Return all unsent mails, oldest first."""
-        return [self._render(row) for row in self.store.rows(_pending_mails())]
+        unsent = _pending_mails().where(mails.c.error.is_distinct_from(AWAITED))
+        return [self._render(row) for row in self.store.rows(unsent)]
 
     def deliver(self, connect: Connect, now: datetime) -> bool:
         """
@@ -126,6 +144,9 @@ class Outbox:
         An address at which the connection broke comes last. If it breaks there again, the server's back-off does
         not delay the other addresses.
         """
+        self._take_replies(now)
+        if len(self._replies) >= _MOST_AWAITED:
+            return False
         failure = self.store.variable(SERVER_FAILURE) or {"failures": 0, "retry_at": 0}
         is_backing_off = failure["retry_at"] > to_ms(now)
         if is_backing_off and not failure.get("is_at_suspect"):
@@ -143,28 +164,55 @@ class Outbox:
                     if not (rows := self.store.rows(due.limit(1))):
                         break
                     is_at_suspect = rows[0].suspect_until is not None
-                    self._send(send, rows[0], now)
+                    self._attempt(partial(self._send, send, rows[0]), rows[0], now)
                     failures = 0
+                    if rows[0].id in self._replies:
+                        break
         except SmtpUnavailableError as error:
             failures += 1
             retry_at = to_ms(now + retry_delay(failures))
             log.warning("smtp_unavailable", reason=str(error), failures=failures)
             outcome = {"failures": failures, "retry_at": retry_at, "error": str(error)}
-            outcome["is_at_suspect"] = is_at_suspect
+            outcome["is_at_suspect"] = is_at_suspect and not isinstance(error, SenderRefusedError)
         with self.store.writing() as connection:
             set_variable(connection, SERVER_FAILURE, outcome)
         return outcome is None
 
-    def _send(self, send: Callable[[Mail], None], row: Any, now: datetime) -> None:
+    def _take_replies(self, now: datetime) -> None:
+        """Note the replies that have arrived since their mails were sent. A restart loses those that were outstanding."""
+        arrived = [mail_id for mail_id, reply in self._replies.items() if reply.done()]
+        for row in self.store.rows(_pending_mails().where(mails.c.error == AWAITED)):
+            if row.id not in self._replies:
+                self._note_unconfirmed(row, now, "the service was restarted")
+            elif row.id in arrived:
+                with suppress(SmtpUnavailableError):
+                    self._attempt(self._replies[row.id].result, row, now)
+        for mail_id in arrived:
+            del self._replies[mail_id]
+
+    def _send(self, send: Callable[[Mail], None], row: Any) -> None:
+        send(self._render(row))
+
+    def _attempt(self, send: Callable[[], None], row: Any, now: datetime) -> None:
+        """Note how *send* ends for the mail in *row*. Raises ``SmtpUnavailableError``."""
         try:
-            send(self._render(row))
+            send()
+        except ReplyAwaitedError as awaited:
+            self._replies[row.id] = awaited.reply
+            self._update(row, {"state": "pending", "error": AWAITED})
+        except SenderRefusedError:
+            raise
+        except UnconfirmedError as error:
+            self._note_unconfirmed(row, now, str(error))
+            raise
         except SmtpUnavailableError as error:
-            self._delay(row, now, f"{INTERRUPTED}{error}")
+            is_final = _is_past_retrying(row, now) and row.failures >= _MOST_INTERRUPTIONS
+            self._delay(row, now, f"{INTERRUPTED}{error}", is_final=is_final)
             raise
         except (MailRefusedError, SendingRefusedError) as error:
             # Only this mail waits, because the server may refuse just one domain or one text.
             is_final = isinstance(error, MailRefusedError) and (
-                error.is_permanent or now - from_ms(row.created_at) > RETRY_PERIOD
+                error.is_permanent or _is_past_retrying(row, now)
             )
             self._delay(row, now, str(error), is_final=is_final)
         except ValueError as error:
@@ -172,6 +220,20 @@ class Outbox:
             self._delay(row, now, f"not composed: {type(error).__name__}")
         else:
             self._update(row, {"state": "sent", "letter": None, "error": None})
+
+    def _note_unconfirmed(self, row: Any, now: datetime, reason: str) -> None:
+        unsent = {
+            one for (one,) in self.store.rows(select(mails.c.id).where(mails.c.letter.is_not(None)))
+        }
+        stored = self.store.variable(_UNCONFIRMED_COPIES) or {}
+        copies = {mail_id: count for mail_id, count in stored.items() if mail_id in unsent}
+        copies[row.id] = copies.get(row.id, 0) + 1
+        with self.store.writing() as connection:
+            set_variable(connection, _UNCONFIRMED_COPIES, copies)
+        if copies[row.id] < MOST_COPIES:
+            self._delay(row, now, f"{INTERRUPTED}{reason}")
+        else:
+            self._delay(row, now, f"{UNCONFIRMED}{reason}", is_final=True)
 
     def _delay(self, row: Any, now: datetime, reason: str, *, is_final: bool = False) -> None:
         log.warning("mail_refused", mail=row.id, owner=row.owner, reason=reason)
@@ -187,7 +249,8 @@ class Outbox:
         with self.store.writing() as connection:
             this_mail = (mails.c.id == row.id, mails.c.state == "pending")
             connection.execute(update(mails).where(*this_mail).values(changes))
-            if changes["state"] != "pending":
+            # A missing confirmation says nothing about the address.
+            if changes["state"] != "pending" and UNCONFIRMED not in (changes["error"] or ""):
                 its_address = update(addresses).where(addresses.c.id == row.address_id)
                 connection.execute(its_address.values(error=changes["error"]))
 
@@ -213,6 +276,10 @@ class Outbox:
             connection.execute(stale.values(state="cancelled", letter=None))
 
 
+def _is_past_retrying(row: Any, now: datetime) -> bool:
+    return now - from_ms(row.created_at) > RETRY_PERIOD
+
+
 def _pending_mails() -> Select[*tuple[Any, ...]]:
     return (
         select(mails, addresses.c.address, addresses.c.token)
@@ -231,6 +298,8 @@ def _due_mails(now: datetime, *, with_suspects: bool) -> Select[*tuple[Any, ...]
         .group_by(mails.c.address_id)
         .subquery()
     )
+    others = mails.alias()
+    busy = select(others.c.address_id).where(others.c.state == "pending", others.c.error == AWAITED)
     until = suspects.c.suspect_until
     is_their_turn = until <= to_ms(now) if with_suspects else false()
     return (
@@ -238,6 +307,7 @@ def _due_mails(now: datetime, *, with_suspects: bool) -> Select[*tuple[Any, ...]
         .add_columns(until)
         .outerjoin(suspects, suspects.c.address_id == mails.c.address_id)
         .where(mails.c.retry_at <= to_ms(now), until.is_(None) | is_their_turn)
+        .where(mails.c.address_id.not_in(busy))
         .order_by(None)
         .order_by(until.nulls_first(), mails.c.created_at, mails.c.id)
     )

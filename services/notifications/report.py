@@ -9,8 +9,8 @@ from sqlalchemy import func, select
 
 from services.archive.event_source import position_of
 from services.notifications.endpoint_changes import RemovedEndpoint, removed_with_backlog
-from services.notifications.outbox import INTERRUPTED, SERVER_FAILURE
-from services.notifications.smtp import SendingRefusedError
+from services.notifications.outbox import AWAITED, INTERRUPTED, SERVER_FAILURE, UNCONFIRMED
+from services.notifications.smtp import SenderRefusedError, SendingRefusedError
 from services.notifications.store import addresses, endpoints, mails
 
 if TYPE_CHECKING:
@@ -36,7 +36,8 @@ class DeliveryReport:
     A summary of deliveries: the number of mail addresses, the number of mails in each state, and the failures.
 
     ``refused`` lists the owners of the addresses that the mail server rejects, and ``delayed`` those of the
-    mails that wait for another attempt. ``waiting`` lists the owners of all unsent mails.
+    mails that wait for another attempt. ``waiting`` lists the owners of all unsent mails, and ``unconfirmed``
+    those of the mails that were sent in full but never confirmed.
     """
 
     addresses: int
@@ -48,6 +49,13 @@ class DeliveryReport:
     removed_endpoints: list[RemovedEndpoint]
     delayed: list[str] = field(default_factory=list)
     waiting: list[str] = field(default_factory=list)
+    unconfirmed: list[str] = field(default_factory=list)
+
+    @property
+    def is_sender_refused(self) -> bool:
+        """Whether the latest failure is a refusal to send from this sender, whoever the recipient is."""
+        refusals = (SenderRefusedError.PREFIX, SendingRefusedError.PREFIX)
+        return self.smtp_error is not None and self.smtp_error.startswith(refusals)
 
     @property
     def is_server_failing(self) -> bool:
@@ -61,7 +69,9 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
     [(address_count,)] = store.rows(select(func.count()).select_from(addresses))
     counts = store.rows(select(mails.c.state, func.count()).group_by(mails.c.state))
     refused = store.rows(select(addresses.c.owner).where(addresses.c.error.is_not(None)))
-    has_failed = (mails.c.state == "pending", mails.c.error.is_not(None))
+    has_failed = (mails.c.state == "pending", mails.c.error != AWAITED)
+    is_unconfirmed = (mails.c.state == "failed", mails.c.error.startswith(UNCONFIRMED))
+    unconfirmed = store.rows(select(mails.c.owner).where(*is_unconfirmed).distinct())
     delayed = store.rows(select(mails.c.owner).where(*has_failed).distinct())
     waiting = store.rows(select(mails.c.owner).where(mails.c.state == "pending").distinct())
     server, mail = store.variable(SERVER_FAILURE) or {}, _longest_refusal(store)
@@ -85,6 +95,7 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
         removed_endpoints=removed,
         delayed=sorted(owner for (owner,) in delayed),
         waiting=sorted(owner for (owner,) in waiting),
+        unconfirmed=sorted(owner for (owner,) in unconfirmed),
     )
 
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 import smtplib
 import ssl
+import threading
 import unicodedata
+from concurrent.futures import Future, wait
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from email.header import Header
@@ -28,6 +30,12 @@ ADDRESS_PATTERN: Final = r"[A-Za-z0-9_%+'-]+(\.[A-Za-z0-9_%+'-]+)*@[A-Za-z0-9-]+
 MAX_ADDRESS_LENGTH: Final = 254
 SENDER_NAME: Final = "Sổ thi đua"
 TIMEOUT_SECONDS: Final = 20.0
+CONFIRMATION_SECONDS: Final = 600.0
+"""The time that a server has to reply to a mail's content (RFC 5321, 4.5.3.2.6)."""
+PROMPT_SECONDS: Final = 2.0
+"""A reply that takes longer is awaited in the background, so that other mail can go."""
+MOST_COPIES: Final = 2
+"""How often a mail is sent in full to a server that never confirms it. The server may deliver each copy."""
 _DEFAULT_PORTS: Final = {"smtp": 587, "smtps": 465}
 _NO_STARTTLS: Final = both(
     "máy chủ thư không có STARTTLS, là yêu cầu bắt buộc",
@@ -37,6 +45,9 @@ _NO_LOGIN: Final = both(
     "máy chủ thư không nhận đăng nhập; hãy bỏ tên và mật khẩu",
     "the mail server offers no login; leave out the user and the password",
 )
+_ACCEPTED: Final = frozenset({250, 251})
+_START_CONTENT: Final = 354
+_CLOSING: Final = 421
 _FIRST_PERMANENT_CODE: Final = 500
 _SERVER_CODES: Final = frozenset({421, 530})
 """The replies that concern the connection or the login, whichever command they answer."""
@@ -59,6 +70,24 @@ class SmtpUnavailableError(RetryError):
     )
 
 
+class UnconfirmedError(SmtpUnavailableError):
+    """The server got the whole mail and never replied, so it may have queued it."""
+
+
+class ReplyAwaitedError(RetryError):
+    """
+    The server has the whole mail, and has not replied yet. Its connection takes no further mail.
+
+    ``reply`` ends with ``None``, or with the error that sending would have raised.
+    """
+
+    def __init__(self, reply: Future[None]) -> None:
+        super().__init__(
+            both("máy chủ thư chưa xác nhận", "the mail server has not confirmed the mail yet")
+        )
+        self.reply = reply
+
+
 class MailRefusedError(ThiduaError):
     """The mail server refused the recipient's address."""
 
@@ -77,6 +106,16 @@ class SendingRefusedError(RetryError):
         "Ask the mail administrator to let THIDUA_MAIL_FROM send, and to check its quota.",
     )
     PREFIX: Final = "sending refused: "
+
+    def __init__(self, reply: str) -> None:
+        super().__init__(f"{self.PREFIX}SMTP {reply}")
+
+
+class SenderRefusedError(SmtpUnavailableError):
+    """The mail server refused the sender, before it knew any recipient."""
+
+    remedy = SendingRefusedError.remedy
+    PREFIX: Final = "THIDUA_MAIL_FROM refused: "
 
     def __init__(self, reply: str) -> None:
         super().__init__(f"{self.PREFIX}SMTP {reply}")
@@ -167,8 +206,8 @@ class SmtpSender:
         """
         Yield a function that sends one mail over a shared connection.
 
-        The function raises :class:`MailRefusedError` or :class:`SendingRefusedError`; it and this method raise
-        :class:`SmtpUnavailableError`.
+        The function raises :class:`MailRefusedError`, :class:`SendingRefusedError` or :class:`ReplyAwaitedError`; it
+        and this method raise :class:`SmtpUnavailableError`.
         """
         server, name = self.server, self.sender.partition("@")[2]
         with _translate_errors():
@@ -180,9 +219,18 @@ class SmtpSender:
                 else smtplib.SMTP(server.host, server.port, name, timeout=TIMEOUT_SECONDS)
             )
 
+        last_reply: Future[None] = Future()
+        last_reply.set_result(None)
+
         def send(mail: Mail) -> None:
+            nonlocal last_reply
             with _translate_errors():
-                client.sendmail(self.sender, [mail.to], build_message(mail, self.sender))
+                _transmit(client, self.sender, mail)
+            last_reply = Future()
+            threading.Thread(target=_await_reply, args=(client, last_reply), daemon=True).start()
+            if not wait([last_reply], PROMPT_SECONDS).done:
+                raise ReplyAwaitedError(last_reply)
+            last_reply.result()
 
         try:
             with _translate_errors():
@@ -193,10 +241,74 @@ class SmtpSender:
                     _require_extension(client, "AUTH", _NO_LOGIN)
                     client.login(server.user, server.password)
             yield send
-            with suppress(OSError):
-                client.quit()
+            if last_reply.done():
+                with suppress(OSError):
+                    client.quit()
         finally:
-            client.close()
+            last_reply.add_done_callback(lambda _: client.close())
+
+    def send_alone(self, mail: Mail) -> Future[None]:
+        """Send one mail over a connection of its own, and return the server's reply to its content, which may be outstanding."""
+        try:
+            with self.connect() as send:
+                send(mail)
+        except ReplyAwaitedError as awaited:
+            return awaited.reply
+        except UnconfirmedError as error:
+            reply: Future[None] = Future()
+            reply.set_exception(error)
+            return reply
+        reply = Future()
+        reply.set_result(None)
+        return reply
+
+
+def _transmit(client: smtplib.SMTP, sender: str, mail: Mail) -> None:
+    """Send a mail's envelope and content. Unlike ``sendmail``, this leaves the reply to the content unread."""
+    content = build_message(mail, sender)
+    client.ehlo_or_helo_if_needed()
+    code, reply = client.mail(sender)
+    if code == _CLOSING:
+        raise SmtpUnavailableError(f"SMTP {code}")
+    if code not in _ACCEPTED:
+        raise SenderRefusedError(_quote_codes(code, reply.decode("ascii", "replace")))
+    code, reply = client.rcpt(mail.to)
+    if code not in _ACCEPTED:
+        _reset(client)
+        raise _refusal(code, reply, mail.to)
+    code, reply = client.docmd("DATA")
+    if code != _START_CONTENT:
+        _reset(client)
+        raise _refusal(code, reply)
+    # RFC 5321, 4.5.2.
+    lines = re.sub(rb"(?m)^\.", b"..", content).removesuffix(b"\r\n")
+    client.send(lines + b"\r\n.\r\n")
+
+
+def _reset(client: smtplib.SMTP) -> None:
+    # The refusal says more than the end of the session that may follow it.
+    with suppress(OSError):
+        client.rset()
+
+
+def _await_reply(client: smtplib.SMTP, outcome: Future[None]) -> None:
+    try:
+        with _translate_errors():
+            _set_timeout(client, CONFIRMATION_SECONDS)
+            code, reply = client.getreply()
+            _set_timeout(client, TIMEOUT_SECONDS)
+    except SmtpUnavailableError as error:
+        outcome.set_exception(UnconfirmedError(str(error)))
+        return
+    if code in _ACCEPTED:
+        outcome.set_result(None)
+    else:
+        outcome.set_exception(_refusal(code, reply))
+
+
+def _set_timeout(client: smtplib.SMTP, seconds: float) -> None:
+    if client.sock is not None:
+        client.sock.settimeout(seconds)
 
 
 def _require_extension(client: smtplib.SMTP, name: str, fault: str) -> None:
@@ -209,11 +321,6 @@ def _require_extension(client: smtplib.SMTP, name: str, fault: str) -> None:
 def _translate_errors() -> Iterator[None]:
     try:
         yield
-    except smtplib.SMTPRecipientsRefused as error:
-        [(address, (code, reply))] = error.recipients.items()
-        raise _refusal(code, reply, address) from None
-    except smtplib.SMTPDataError as error:
-        raise _refusal(error.smtp_code, error.smtp_error) from None
     except smtplib.SMTPAuthenticationError as error:
         raise SmtpUnavailableError(
             concat(
@@ -230,11 +337,11 @@ def _translate_errors() -> Iterator[None]:
         raise SmtpUnavailableError(failure_reason(error)) from None
 
 
-def _refusal(code: int, reply: bytes | str, recipient: str | None = None) -> ThiduaError:
+def _refusal(code: int, reply: bytes, recipient: str | None = None) -> ThiduaError:
     """Return the error for the reply to a mail's *recipient*, or else to its content. It quotes only codes."""
     if code in _SERVER_CODES:
         return SmtpUnavailableError(f"SMTP {code}")
-    text = reply if isinstance(reply, str) else reply.decode("ascii", "replace")
+    text = reply.decode("ascii", "replace")
     status = _STATUS.match(text)
     if recipient is not None:
         words = text.replace(recipient, "")
@@ -248,4 +355,9 @@ def _refusal(code: int, reply: bytes | str, recipient: str | None = None) -> Thi
             is_recipient = code in _RECIPIENT_CODES and not _NOT_THE_RECIPIENT.search(words)
         if is_recipient:
             return MailRefusedError(code)
-    return SendingRefusedError(f"{code} {status[0]}" if status else str(code))
+    return SendingRefusedError(_quote_codes(code, text))
+
+
+def _quote_codes(code: int, reply: str) -> str:
+    status = _STATUS.match(reply)
+    return f"{code} {status[0]}" if status else str(code)

@@ -1,5 +1,6 @@
 """A real SMTP server with TLS and a webhook receiver, both on the loopback address."""
 
+import asyncio
 import ssl
 from contextlib import contextmanager
 from email import message_from_bytes, policy
@@ -20,12 +21,20 @@ SENDER = "thidua@example.vn"
 
 
 class MailServer:
-    """``replies`` maps a recipient to a refusal, which after ``DATA`` answers the content, and ``on_mail`` runs before a mail is confirmed."""
+    """``replies`` maps a sender or a recipient to a refusal, which after ``DATA`` answers the content, and ``on_mail`` runs before a mail is confirmed."""
 
     def __init__(self, port, scheme):
         self.url = f"{scheme}://thidua:m%40t-khau@localhost:{port}"
         self.mails, self.replies = [], {}
         self.on_mail = lambda mail: None
+        self.held = {}
+        """Maps a recipient to a future, whose result answers the content of its mails. ``None`` ends the session instead."""
+
+    async def handle_MAIL(self, server, session, envelope, address, options):  # noqa: N802 - aiosmtpd's name
+        if address in self.replies:
+            return self.replies[address]
+        envelope.mail_from = address
+        return "250 OK"
 
     async def handle_RCPT(self, server, session, envelope, address, options):  # noqa: N802 - aiosmtpd's name
         if not self.replies.get(address, "DATA").startswith("DATA"):
@@ -40,7 +49,12 @@ class MailServer:
             return self.replies[mail["To"]].removeprefix("DATA ")
         self.mails.append(mail)
         self.on_mail(mail)
-        return "250 OK"
+        if mail["To"] not in self.held:
+            return "250 OK"
+        reply = await asyncio.wrap_future(self.held[mail["To"]])
+        if reply is None:
+            server.transport.abort()
+        return reply or "250 OK"
 
 
 def _authenticate(server, session, envelope, mechanism, login):

@@ -3,13 +3,14 @@
 import re
 import socket
 import ssl
+from concurrent.futures import Future
 from datetime import timedelta
 from email import message_from_bytes, policy
 
 import pytest
 from sqlalchemy.exc import DatabaseError
 
-from services.notifications.outbox import retry_now
+from services.notifications.outbox import Outbox, retry_now
 from services.notifications.report import delivery_report
 from services.notifications.settings import NotificationSettings
 from services.notifications.smtp import (
@@ -25,6 +26,7 @@ from thidua.contracts import units as u
 from thidua.errors import SettingsError
 from thidua.service.embedded_redis import free_port
 from thidua.testing.story import local
+from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.real_clock
 
@@ -165,6 +167,97 @@ def test_a_failing_address_stays_reported_and_does_not_hide_an_outage(log, servi
     report = delivery_report(service.store, ())
     assert (report.smtp_error, report.waiting) == ("ConnectionRefusedError", ["LCA", "SLA"])
     assert report.is_server_failing
+
+
+@pytest.fixture
+def late_reply(log, service, server, monkeypatch):
+    """Queue a mail for LCA, and provide the server's reply to it, which is late."""
+    monkeypatch.setattr("services.notifications.smtp.PROMPT_SECONDS", 0.01)
+    server.held["lca@example.vn"] = reply = Future()
+    log.adjust("Nộp muộn", "LCA")
+    service.write()
+    return reply
+
+
+def deliver_until(service, sender, state, count):
+    def is_reached():
+        service.now += timedelta(minutes=20)
+        service.outbox.deliver(sender.connect, service.now)
+        return delivery_report(service.store, ()).mails[state] == count
+
+    wait_until(is_reached, lambda: delivery_report(service.store, ()))
+
+
+def test_a_mail_that_is_confirmed_late_is_sent_once_and_holds_up_no_other(
+    log, service, server, late_reply
+):
+    sender = sender_for(server.url)
+    service.outbox.deliver(sender.connect, service.now)
+    log.adjust("Nộp muộn", "HGI")
+    service.write()
+
+    deliver_until(service, sender, "pending", 1)
+    assert delivery_report(service.store, ()).delayed == []
+    late_reply.set_result("250 OK")
+    deliver_until(service, sender, "pending", 0)
+
+    assert sorted(mail["To"] for mail in server.mails) == ["hgi@example.vn", "lca@example.vn"]
+    assert delivery_report(service.store, ()).mails["failed"] == 0
+
+
+def test_a_mail_that_is_refused_late_is_sent_again(service, server, late_reply):
+    sender = sender_for(server.url)
+    service.outbox.deliver(sender.connect, service.now)
+    wait_until(lambda: server.mails, "the content")
+    server.held.clear()
+    late_reply.set_result("451 4.3.0 Try again")
+    deliver_until(service, sender, "pending", 0)
+    assert (len(server.mails), delivery_report(service.store, ()).mails["failed"]) == (2, 0)
+
+
+@pytest.mark.parametrize("is_restarted", [False, True])
+def test_a_mail_that_is_never_confirmed_is_sent_twice_at_most(
+    service, server, late_reply, is_restarted
+):
+    sender = sender_for(server.url)
+    if is_restarted:
+        service.outbox.deliver(sender.connect, service.now)
+        wait_until(lambda: server.mails, "the content")
+        service.outbox = Outbox(service.store, service.outbox.site)
+    late_reply.set_result(None)
+
+    deliver_until(service, sender, "failed", 1)
+
+    report = delivery_report(service.store, ())
+    assert (len(server.mails), report.unconfirmed, report.refused) == (2, ["LCA"], [])
+
+
+def test_a_refused_sender_is_named_and_no_address_is_blamed(log, service, server):
+    sender = sender_for(server.url)
+    for code in ("LCA", "HGI"):
+        log.adjust("Nộp muộn", code)
+    service.write()
+    server.replies = {SENDER: f"553 5.7.1 <{SENDER}>: not owned by user"}
+    service.outbox.deliver(sender.connect, service.now)
+
+    report = delivery_report(service.store, ())
+    assert report.smtp_error == "THIDUA_MAIL_FROM refused: SMTP 553 5.7.1"
+    assert (report.is_server_failing, report.is_sender_refused, report.delayed) == (True, True, [])
+    server.replies = {}
+    deliver_until(service, sender, "pending", 0)
+    assert len(server.mails) == 2
+
+
+def test_a_mail_that_keeps_ending_the_session_fails_after_five_days(log, service, server):
+    sender = sender_for(server.url)
+    server.replies = {"lca@example.vn": "421 4.3.0 Lookup failed"}
+    log.adjust("Nộp muộn", "LCA")
+    service.write()
+    failed = []
+    for quarter in range(26):
+        service.outbox.deliver(sender.connect, service.now + quarter * timedelta(hours=6))
+        failed.append(delivery_report(service.store, ()).mails["failed"])
+    assert (failed[20], failed[-1]) == (0, 1)
 
 
 def test_a_silent_server_is_reported_as_a_timeout(monkeypatch):

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+from concurrent.futures import Future, wait
 from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING
 
-from services.notifications.smtp import Mail
+from services.notifications.smtp import MOST_COPIES, Mail, ReplyAwaitedError, UnconfirmedError
 from services.notifications.webhook import TIMEOUT_SECONDS, WebhookError, new_client, send_webhook
 from thidua._language import both, message_of
 from thidua._network import failure_reason
@@ -47,7 +48,7 @@ def configured_recipients(settings: AlertSettings) -> list[Recipient]:
             fault = both("cần có để gửi cảnh báo qua thư", "is required for alerts by e-mail")
             raise SettingsError("THIDUA_SMTP_URL", fault)
         for number, address in enumerate(configuration.mail, 1):
-            send = partial(_send_mail, sender, address)
+            send = _MailChannel(sender, address).send
             recipients.append(Recipient(f"mail {number}", _digest(address), send))
     for name, target in configuration.webhooks.items():
         identity = _digest(f"{name} {target.url.get_secret_value()}")
@@ -73,12 +74,38 @@ async def delivery_error(delivery: Awaitable[None]) -> str | None:
     return None
 
 
-async def _send_mail(sender: SmtpSender, address: str, message: AlertMessage) -> None:
-    def deliver() -> None:
-        with sender.connect() as send:
-            send(Mail(message.id, address, message.subject, message.text, message.at))
+@dataclass(slots=True)
+class _MailChannel:
+    """The alerts to one address. A repeated attempt takes the reply to the copy that the server already has."""
 
-    await asyncio.to_thread(deliver)
+    sender: SmtpSender
+    address: str
+    _message_id: str = ""
+    _reply: Future[None] | None = None
+    _unconfirmed_copies: int = 0
+
+    async def send(self, message: AlertMessage) -> None:
+        await asyncio.to_thread(self._deliver, message)
+
+    def _deliver(self, message: AlertMessage) -> None:
+        if message.id != self._message_id:
+            self._message_id = message.id
+            self._reply = None
+            self._unconfirmed_copies = 0
+        if self._reply is None:
+            mail = Mail(message.id, self.address, message.subject, message.text, message.at)
+            self._reply = self.sender.send_alone(mail)
+            wait([self._reply], TIMEOUT_SECONDS)
+        reply = self._reply
+        if not reply.done():
+            raise ReplyAwaitedError(reply)
+        self._reply = None
+        try:
+            reply.result()
+        except UnconfirmedError:
+            self._unconfirmed_copies += 1
+            if self._unconfirmed_copies < MOST_COPIES:
+                raise
 
 
 async def _post_webhook(tls: ssl.SSLContext, target: Target, message: AlertMessage) -> None:

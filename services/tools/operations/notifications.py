@@ -16,7 +16,7 @@ from services.notifications.endpoints import reset_endpoint
 from services.notifications.outbox import retry_now
 from services.notifications.report import DeliveryReport, delivery_report
 from services.notifications.settings import NotificationSettings
-from services.notifications.smtp import Mail, is_address
+from services.notifications.smtp import Mail, SendingRefusedError, is_address
 from services.notifications.store import FILE, Store, addresses
 from thidua._language import both, concat, labelled
 from thidua.cli._help import command_help
@@ -163,8 +163,8 @@ def send_test_mail(
     if not is_address(address):
         raise typer.BadParameter(both("cần một địa chỉ thư", "expected a mail address"))
     body = f"Sổ thi đua tại {settings.site.url} đã gửi được thư điện tử.\n"
-    with sender.connect() as send:
-        send(Mail(secrets.token_hex(16), address, "Thư thử", body, WallClock().now()))
+    mail = Mail(secrets.token_hex(16), address, "Thư thử", body, WallClock().now())
+    sender.send_alone(mail).result()
     echo(both("máy chủ thư đã nhận", "the mail server accepted it"))
 
 
@@ -185,7 +185,10 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
             both("thư đang chờ gửi cho", "mail is waiting for"),
             f": {', '.join(report.waiting)}",
         )
-    if report.is_server_failing:
+    if report.is_sender_refused:
+        retry = both("Sau đó chạy", "Then run")
+        yield concat("    ", SendingRefusedError.remedy, " ", retry, ": notifications retry")
+    elif report.is_server_failing:
         yield concat(
             "    ",
             both(
@@ -206,6 +209,15 @@ def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
                 "Nếu nơi khác vẫn nhận được thư, đề nghị nơi chưa gửi được kiểm tra địa chỉ ở bàn làm việc. Để gửi lại ngay: notifications retry",
                 "If other mail gets through, ask the offices on the line above to check their addresses at the desk. To retry now: notifications retry",
             ),
+        )
+    if report.unconfirmed:
+        yield concat(
+            "  ! ",
+            both(
+                "máy chủ thư đã nhận đủ nhưng không xác nhận, nên không gửi lại nữa, thư cho",
+                "the mail server got but never confirmed, so nothing is sent again, the mail for",
+            ),
+            f": {', '.join(report.unconfirmed)}",
         )
     if report.refused:
         yield concat(
