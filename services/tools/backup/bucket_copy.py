@@ -10,13 +10,16 @@ summary as the object ``backups/extra/NAME``, which is created before its manife
 from __future__ import annotations
 
 import hashlib
+import shutil
+import time
 from contextlib import suppress
+from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, TypeVar
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.tools.backup.atomic_folder import AtomicFolderWriter
+from services.tools.backup.atomic_folder import FOLDER, AtomicFolderWriter, DiskUse
 from services.tools.backup.evidence_copy import CONTENTS
 from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import (
@@ -26,6 +29,7 @@ from services.tools.backup.manifest import (
     check_paths,
     parse_manifest,
     read_manifest,
+    size_and_sha256,
 )
 from services.tools.backup.marker import extra_marker_path, is_replayed
 from services.tools.backup.retention import oldest_first, parse_backup_names
@@ -33,11 +37,11 @@ from services.tools.backup.rotation import KEPT_EXTRAS, ExtraSummary
 from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
-from thidua.service._bucket import Bucket, BucketRefusedError
+from thidua.service._bucket import Bucket, BucketRefusedError, BucketUnavailableError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Callable, Iterable
     from pathlib import Path
 
     from services.tools.backup.manifest import Manifest, ManifestFile
@@ -47,6 +51,9 @@ if TYPE_CHECKING:
 READ_SECONDS: Final = 120
 RECHECK_DAYS: Final = 7
 """The daily uploads also read back a part of the objects that are already stored, so that all are read in this many days."""
+RETRY_PAUSES: Final = (0.2, 1.0, 4.0)
+"""The seconds before each further attempt to read an object. The S3 library does not repeat a response that breaks off."""
+T = TypeVar("T")
 _MANIFESTS: Final = "manifests/"
 _EXTRA: Final = "extra/"
 _SUMMARY: Final = TypeAdapter(ExtraSummary)
@@ -103,7 +110,7 @@ class BackupBucket:
 
     def read_manifest(self, name: BackupName) -> Manifest:
         """Return a backup's manifest; raise :class:`BackupNotInBucketError` or ``InvalidBackupError``."""
-        content = self._bucket.read(f"{_MANIFESTS}{name}")
+        content = _with_retries(partial(self._bucket.read, f"{_MANIFESTS}{name}"))
         if content is None:
             raise BackupNotInBucketError(name, self._bucket.address)
         return parse_manifest(content)
@@ -178,32 +185,61 @@ class BackupBucket:
 
     def read_file(self, name: BackupName, file: ManifestFile) -> bytes:
         """Return one of a backup's files, unchecked; raise ``InvalidBackupError`` if it is missing."""
-        content = self._bucket.read(_object_name(name.series, file))
+        content = _with_retries(partial(self._bucket.read, _object_name(name.series, file)))
         if content is None:
             raise InvalidBackupError(
                 file.path, f"sha256 {file.sha256}", both("không có", "is missing")
             )
         return content
 
-    def fetch(self, name: BackupName, target: Path) -> tuple[Manifest, str]:
-        """Download a backup to the new folder *target*, atomically; return its manifest and the manifest's SHA-256."""
+    def fetch(
+        self, name: BackupName, target: Path, arrived: Path | None = None
+    ) -> tuple[Manifest, str]:
+        """
+        Download a backup to the new folder *target*, atomically; return its manifest and the manifest's SHA-256.
+
+        If the bucket fails, the files that are complete stay in the folder *arrived* for the next call. By
+        default it is a hidden one beside *target*.
+        """
         manifest = self.read_manifest(name)
         check_paths(manifest.files)
+        arrived = arrived or target.with_name(f".{target.name}.arrived")
         # A running machine may delete an extra backup within minutes, but later ones keep its evidence.
         files = sorted(manifest.files, key=lambda file: file.path.startswith(CONTENTS))
-        with AtomicFolderWriter(target) as draft:
-            draft.check_space(manifest.total_bytes)
+        with AtomicFolderWriter(target, DiskUse(previous=arrived)) as draft:
+            missing = [file for file in files if not _has_arrived(arrived / file.path, file)]
+            draft.check_space(sum(file.bytes for file in missing))
+            arrived.mkdir(mode=FOLDER, exist_ok=True)
+            try:
+                for file in missing:
+                    self._download(name, file, arrived / file.path)
+            except (InvalidBackupError, BackupNotInBucketError):
+                shutil.rmtree(arrived)
+                raise
             for file in files:
-                try:
-                    chunks = self._bucket.read_chunks(_object_name(name.series, file))
-                    sha256 = draft.write_chunks(file.path, chunks)
-                except FileNotFoundError:
-                    if name not in self.names():
-                        raise BackupNotInBucketError(name, self._bucket.address) from None
-                    sha256 = both("không có", "is missing")
-                if sha256 != file.sha256:
-                    raise InvalidBackupError(file.path, f"sha256 {file.sha256}", sha256)
+                draft.copy(arrived / file.path, file.path)
+                (arrived / file.path).unlink()
+            shutil.rmtree(arrived)
             return manifest, draft.finish(manifest)
+
+    def _download(self, name: BackupName, file: ManifestFile, path: Path) -> None:
+        def write() -> str:
+            digest = hashlib.sha256()
+            with path.open("wb") as output:
+                for chunk in self._bucket.read_chunks(_object_name(name.series, file)):
+                    output.write(chunk)
+                    digest.update(chunk)
+            return digest.hexdigest()
+
+        path.parent.mkdir(mode=FOLDER, parents=True, exist_ok=True)
+        try:
+            sha256 = _with_retries(write)
+        except FileNotFoundError:
+            if name not in self.names():
+                raise BackupNotInBucketError(name, self._bucket.address) from None
+            sha256 = both("không có", "is missing")
+        if sha256 != file.sha256:
+            raise InvalidBackupError(file.path, f"sha256 {file.sha256}", sha256)
 
     def _store(self, name: str, source: Path, sha256: str, *, may_exist: bool) -> None:
         # A bucket that locks its objects would refuse to replace an intact one.
@@ -236,6 +272,21 @@ class BackupBucket:
             except BucketRefusedError as error:
                 refusals.append(error)
         return refusals
+
+
+def _with_retries(read: Callable[[], T]) -> T:
+    for pause in RETRY_PAUSES:
+        try:
+            return read()
+        except BucketRefusedError:
+            raise
+        except BucketUnavailableError:
+            time.sleep(pause)
+    return read()
+
+
+def _has_arrived(path: Path, file: ManifestFile) -> bool:
+    return path.is_file() and size_and_sha256(path) == (file.bytes, file.sha256)
 
 
 def _list_local_objects(local: Path, names: list[BackupName]) -> set[str]:
