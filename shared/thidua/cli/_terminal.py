@@ -63,16 +63,44 @@ def ask_secret(question: str, *, repeat: str = "") -> str:
     """Prompt for a text without showing it. If the question *repeat* is given, ask until both answers agree."""
     _erase_whole_characters()
     try:
-        answer: str = typer.prompt(
-            localised(question),
-            hide_input=True,
-            confirmation_prompt=localised(repeat) or False,
-            err=True,
-        )
+        if _has_terminal():
+            answer: str = typer.prompt(
+                localised(question),
+                hide_input=True,
+                confirmation_prompt=localised(repeat) or False,
+                err=True,
+            )
+        else:
+            answer = _read_answer(question)
+            while repeat and _read_answer(repeat) != answer:
+                echo(both("Hai lần nhập khác nhau.", "The two answers differ."), err=True)
+                answer = _read_answer(question)
         answer.encode()
     except UnicodeError:
         raise UnreadableTypingError from None
+    except EOFError as error:
+        raise typer.Abort from error
     return answer
+
+
+def _has_terminal() -> bool:
+    """Return whether ``getpass`` finds a terminal. Without one it prints a Python warning."""
+    if os.name != "posix" or sys.stdin.isatty():
+        return True
+    try:
+        os.close(os.open("/dev/tty", os.O_RDWR | os.O_NOCTTY))
+    except OSError:
+        return False
+    return True
+
+
+def _read_answer(question: str) -> str:
+    """Return the next line of the input that is not empty, or raise ``EOFError``."""
+    echo(concat(question, ":"), err=True)
+    while line := sys.stdin.readline():
+        if answer := line.rstrip("\r\n"):
+            return answer
+    raise EOFError
 
 
 def _erase_whole_characters() -> None:
