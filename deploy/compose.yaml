@@ -731,7 +731,7 @@ services:
   prometheus:
     <<: *guarded
     profiles: [monitoring]
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.13.4}
     user: "65534:65534"
     command:
       - --config.file=/etc/thidua/prometheus.yml

@@ -168,3 +168,11 @@ def test_only_volumes_of_the_own_stopped_project_are_deleted(tmp_path, arguments
     result, _ = admin(tmp_path, *words, PROJECT="practice", STOPPED=stopped)
     assert result.stdout.split() == deleted
     assert (result.returncode == 0) == bool(deleted)
+
+
+def test_an_upgrade_removes_the_pins_of_an_older_example_and_keeps_the_operators_own(tmp_path):
+    kept = "REDIS_IMAGE=redis:8\nPOSTGRES_IMAGE=mirror.example.vn/postgres:17.12\n"
+    pins = "PYTHON_IMAGE=python:3.13-slim\nPROMETHEUS_IMAGE=prom/prometheus:v3.5.0\n"
+    (tmp_path / "settings").write_text(pins + kept)
+    result, _ = admin(tmp_path, "upgrade", "one")
+    assert (result.returncode, (tmp_path / "settings").read_text()) == (0, kept), result.stderr

@@ -276,7 +276,10 @@ def test_the_image_is_made_in_two_stages_from_the_lock_and_names_one_base() -> N
     assert "--require-hashes" in IMAGE
     assert "# syntax" not in IMAGE
     assert not re.search(r"^(ARG|ENV).*(PASSWORD|SECRET|TOKEN)", IMAGE, re.MULTILINE)
-    named = {variables()[name] for name in variables() if name.endswith("_IMAGE")}
+    assert {
+        variables()[f"{name}_IMAGE"] for name in ("PYTHON", "REDIS", "POSTGRES", "PROMETHEUS")
+    } == {""}
+    named = set(re.findall(r"_IMAGE:-([^}]+)}", (DEPLOY / "compose.yaml").read_text("utf-8")))
     for image in named - {"thidua:dev", "thidua-proxy:dev"}:
         assert re.search(r":v?\d+\.\d+", image), f"{image} may change its minor version by itself"
 

@@ -19,6 +19,7 @@ from services.tools.operations.founding.new_log import (
     existing_log_name,
 )
 from services.tools.operations.founding.policy_file import prepare_paper_record
+from services.tools.operations.health.entry_points import has_proxy
 from services.tools.operations.init import init
 from services.tools.operations.keys.root_key import publisher_with_root_key
 from services.tools.operations.log.refusals import describe_refusal
@@ -215,7 +216,7 @@ def set_up(
         return
     check_commit_point_unused(settings.commit_point_address)
     check_identity(given)
-    if "tls" in profiles.split(","):
+    if has_proxy(profiles):
         raise FormUnreachableError
     link = InvitationLink()
     message = join("\n", setup_link_lines(public_url, link))

@@ -27,9 +27,14 @@ SECONDS: Final = 5.0
 DAY: Final = 86_400.0
 
 
+def has_proxy(profiles: str) -> bool:
+    """Return whether Compose starts the TLS proxy, given the value that it has read for ``COMPOSE_PROFILES``."""
+    return not {"tls", "*"}.isdisjoint(name.strip() for name in profiles.split(","))
+
+
 def entry_point_urls(profiles: str) -> Mapping[str, str]:
     """Return the entry points' URLs inside Compose; the proxy is included only with the ``tls`` profile."""
-    return SITE | PROXY if "tls" in profiles.split(",") else SITE
+    return SITE | PROXY if has_proxy(profiles) else SITE
 
 
 def probe_entry_point(name: str, url: str, domain: str = DEFAULT_DOMAIN) -> EntryPointStatus:
