@@ -151,6 +151,9 @@ def test_a_warning_is_shown_and_does_not_fail_the_status(snapshot, warning):
 def test_a_log_without_any_backup_is_not_called_good():
     assert "GOOD" in screen(WELL)
     assert "GOOD" not in screen(with_backups(latest=None, hours=None))
+    for warning in ("backup-not-copied", "keys-not-copied"):
+        headline = screen(with_backups(warnings={warning: "?"})).splitlines()[0]
+        assert headline.endswith("A COPY OFF THIS MACHINE IS MISSING OR OUTDATED")
 
 
 @pytest.mark.parametrize(

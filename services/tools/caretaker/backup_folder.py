@@ -5,20 +5,22 @@ from __future__ import annotations
 import fcntl
 import os
 import shutil
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 import structlog
 
-from services.tools.backup.history import LogEnd
-from services.tools.backup.manifest import read_manifest
+from services.tools.backup.history import History, LogEnd
+from services.tools.backup.manifest import ARCHIVE, read_manifest
 from services.tools.backup.marker import EXTRA_SUFFIX, extra_marker_path, is_replayed
 from services.tools.backup.retention import parse_backup_names
 from services.tools.backup.rotation import ExtraSummary
-from services.tools.caretaker.backup_state import WORK_FOLDER
+from services.tools.caretaker.backup_state import DAMAGED_FOLDER, WORK_FOLDER
 from thidua._language import both, concat
 from thidua.errors import RetryError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.tiles import TileFolder
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -26,6 +28,7 @@ if TYPE_CHECKING:
 
     from services.tools.backup.manifest import Manifest
     from services.tools.backup.retention import BackupName
+    from services.tools.operations.health.backup_marker import BackupMarker
 
 log = structlog.get_logger(__name__)
 
@@ -77,6 +80,24 @@ class BackupFolder:
         for name in set(self.extra_names()) - set(self.names()):
             if name.series == series:
                 extra_marker_path(self.path / str(name)).unlink()
+
+    @property
+    def damaged(self) -> BackupFolder:
+        """The backups that were set aside."""
+        return BackupFolder(self.path / DAMAGED_FOLDER)
+
+    def set_aside(self, marker: BackupMarker, successor: History) -> None:
+        """Move a damaged backup out of the way, unless it has entries that its *successor* lacks."""
+        backup = self.path / marker.folder
+        if not backup.is_dir() or marker.position > successor.position:
+            return
+        with suppress(ArchiveFaultError, ArchiveUnreadableError):
+            root = TileFolder(backup / ARCHIVE, marker.sealed).root().hex()
+            if not successor.continues(LogEnd(marker.position, marker.sealed, root)):
+                return
+        self.damaged.create()
+        backup.rename(self.damaged.path / backup.name)
+        log.warning("backup_set_aside", name=backup.name)
 
     def describe_shortage(self, reserve: int) -> str | None:
         """Return a message if the folder's disk has fewer than *reserve* bytes free."""

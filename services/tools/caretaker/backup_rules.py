@@ -6,7 +6,11 @@ import math
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.health.backup_report import BackupReport
+from services.tools.operations.health.backup_report import (
+    BACKUP_NOT_COPIED,
+    KEYS_NOT_COPIED,
+    BackupReport,
+)
 from services.tools.operations.provisioning.key_digests import list_secret_names, split_digests
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua._language import both, concat
@@ -150,7 +154,7 @@ def assess_backups(
     if not (is_folder_elsewhere and schedule.tasks):
         warning = _backup_copy_warning(schedule, copies, now, sound, installation)
     if warning:
-        warnings["backup-not-copied"] = warning
+        warnings[BACKUP_NOT_COPIED] = warning
     elif latest is None and "backup" in schedule.tasks and schedule.tasks["backup"].saved is None:
         # After a restore, the copy that it was made from counts as stored off the machine.
         warnings["no-backup-yet"] = with_commands(
@@ -161,8 +165,8 @@ def assess_backups(
             + ":",
             installation.command(Suggestion.RUN_BACKUPS),
         )
-    if warning := _keys_copy_warning(copies, key_digests, installation):
-        warnings["keys-not-copied"] = warning
+    if warning := keys_copy_warning(copies, key_digests, installation):
+        warnings[KEYS_NOT_COPIED] = warning
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
     hours = None if saved is None or saved > now else (now - saved) / HOUR
     return BackupReport(latest=latest, hours=hours, problems=problems, warnings=warnings)
@@ -279,7 +283,8 @@ def _backup_copy_warning(
     )
 
 
-def _keys_copy_warning(copies: Copies, key_digests: str, installation: Installation) -> str | None:
+def keys_copy_warning(copies: Copies, key_digests: str, installation: Installation) -> str | None:
+    """Return the warning if no recorded copy has the keys and secrets with these digests."""
     keys, secrets = split_digests(key_digests)
     if copies.keys is None:
         text = both(

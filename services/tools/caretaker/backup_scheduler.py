@@ -43,7 +43,7 @@ from services.tools.caretaker.running_time import RunningTime
 from services.tools.caretaker.task_process import TaskFailedError, TaskRunner, cpu_seconds
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.backup_marker import FILE as MARKER_FILE
-from services.tools.operations.health.backup_marker import read_marker
+from services.tools.operations.health.backup_marker import as_checked, has_changed, read_marker
 from services.tools.operations.health.reaching import FolderSilentError, reach
 from thidua._language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -132,7 +132,7 @@ class BackupScheduler:
         name = BackupName.parse(marker.folder)
         is_own = name is not None and name.series == schedule.series
         if is_own and (folder / marker.folder).is_dir():
-            return marker
+            return as_checked(marker, folder)
         return None
 
     def read_latest_extra(self, schedule: Schedule) -> BackupMarker | None:
@@ -141,9 +141,16 @@ class BackupScheduler:
         if state is None or state.saved is None:
             return None
         path = self.settings.require_backup_dir() / str(BackupName(state.saved, schedule.series))
-        if not path.is_dir():
+        if not path.is_dir() or (marker := read_backup_marker(path)) is None:
             return None
-        return read_backup_marker(path)
+        return as_checked(marker, path.parent)
+
+    def read_changed(self, schedule: Schedule) -> list[BackupMarker]:
+        """Return the markers of this schedule's backups whose manifest has changed since it was verified."""
+        folder = self._folder
+        own = (folder.path / str(name) for name in folder.names() if name.series == schedule.series)
+        marked = ((path, read_backup_marker(path)) for path in own)
+        return [marker for path, marker in marked if marker and has_changed(path, marker)]
 
     async def run_due_tasks(self) -> None:
         """Run the tasks that are due, unless another process is running one. The status reports an unusable folder."""
@@ -319,6 +326,8 @@ class BackupScheduler:
         if previous := self.read_latest_extra(schedule) or self.read_latest(schedule):
             arguments += (previous.folder,)
         live = await self.live_log.read_contents()
+        # The new backup replaces the latest one's marker.
+        changed = self.read_changed(schedule)
         await self.runner.run(arguments, lock, folder)
         self._grown_at = None
         if task == "backup":
@@ -326,6 +335,8 @@ class BackupScheduler:
         try:
             manifest = folder.read_manifest(name)
             history = History.of_backup(folder.path / str(name), manifest)
+            for marker in changed:
+                folder.set_aside(marker, history)
             self._delete_superseded(name, history)
         except (ArchiveFaultError, ArchiveUnreadableError) as error:
             raise TaskFailedError(str(error)) from None
@@ -340,6 +351,9 @@ class BackupScheduler:
             when = self._expiry_time(schedule)
             expired = select_expired(folder, self.settings.retention, last_good, when)
             folder.delete(last_good.series, expired)
+            damaged = folder.damaged
+            age = self.settings.retention.longest_for_extras
+            damaged.delete(last_good.series, when.select_older_than(damaged.names(), age))
 
     def _delete_superseded(self, new: BackupName, history: History) -> None:
         folder = self._folder

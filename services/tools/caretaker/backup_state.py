@@ -21,6 +21,8 @@ WORK_FOLDER: Final = ".work"
 """The subfolder for everything unfinished. It is deleted before and after each task."""
 UNVERIFIED_FOLDER: Final = "unverified"
 """The latest backup that failed verification. It is kept until one passes, as it may hold the only copy of new entries."""
+DAMAGED_FOLDER: Final = "damaged"
+"""The subfolder for backups whose manifest has changed, once a new one has all their entries."""
 
 Task = Literal["backup", "bucket", "vault"]
 """Backing up the log, copying that backup to the bucket, or backing up the vault."""

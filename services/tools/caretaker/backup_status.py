@@ -124,6 +124,13 @@ def _read_report(
         installation=installation,
     )
     problems = dict(report.problems)
+    if "backup-damaged" not in problems and (
+        name := _find_changed_newest(scheduler, schedule, now)
+    ):
+        problems["backup-damaged"] = both(
+            f"bản sao lưu bổ sung {name} hỏng; hệ thống sẽ sao lưu lại",
+            f"the extra backup {name} is damaged; a new one will be made",
+        )
     # A task that failed on a full disk may not have been able to record that.
     if schedule.tasks and (shortage := _read_shortage(scheduler)):
         summary = both("ổ sao lưu không đủ chỗ", "the backups' disk has no room")
@@ -156,6 +163,16 @@ def _find_newest_backup(
         return None
     names = oldest_first(BackupFolder(scheduler.settings.require_backup_dir()).names(), now)
     return next((name for name in reversed(names) if name.series == schedule.series), None)
+
+
+def _find_changed_newest(
+    scheduler: BackupScheduler, schedule: Schedule, now: datetime
+) -> BackupName | None:
+    newest = _find_newest_backup(scheduler, schedule, now)
+    if newest is None:
+        return None
+    changed = {marker.folder for marker in scheduler.read_changed(schedule)}
+    return newest if str(newest) in changed else None
 
 
 def _read_shortage(scheduler: BackupScheduler) -> str | None:

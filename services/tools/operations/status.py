@@ -33,7 +33,7 @@ from services.tools.operations.health.assessment import (
     assess_health,
 )
 from services.tools.operations.health.awaited_setup import NOT_SET_UP, is_setup_awaited
-from services.tools.operations.health.backup_marker import read_marker
+from services.tools.operations.health.backup_marker import as_checked, read_marker
 from services.tools.operations.health.entry_points import (
     DEFAULT_DOMAIN,
     SITE_NAME,
@@ -216,6 +216,11 @@ def format_report(report: HealthReport) -> Iterator[str]:
         yield from (concat("  ! ", need) for need in report.needs)
     elif report.never_backed_up:
         yield both("CHƯA SAO LƯU", "NOT BACKED UP YET")
+    elif report.lacks_copy_elsewhere:
+        yield both(
+            "ĐANG CHẠY, NHƯNG BẢN SAO Ở NGOÀI MÁY CÒN THIẾU HOẶC ĐÃ CŨ",
+            "RUNNING, BUT A COPY OFF THIS MACHINE IS MISSING OR OUTDATED",
+        )
     else:
         yield both("TỐT", "GOOD")
     yield from (
@@ -529,8 +534,13 @@ def _read_last_backup(marker: Path | None, now: float) -> tuple[BackupMarker | N
     """Return the content of a marker file and its backup's age in hours, as far as they can be known."""
     if marker is None:
         return None, None
+
+    def read() -> tuple[BackupMarker | None, float]:
+        stored = read_marker(marker)
+        return stored and as_checked(stored, marker.parent), marker.stat().st_mtime
+
     try:
-        last, created = reach(marker.parent, lambda: (read_marker(marker), marker.stat().st_mtime))
+        last, created = reach(marker.parent, read)
     except (OSError, FolderSilentError):
         return None, None
     if last is not None:

@@ -13,6 +13,6 @@ cd "$folder/$2"
 printf '{"origin":"","made":"","release":"","figures":null,"waiting":0,"evidence":null,"absent":[],"files":[],
   "log":{"position":1,"sealed":1,"root":"%064d","checkpoint":"","final":true}}' 0 > manifest.json
 sha256sum manifest.json > manifest.sha256
-printf '{"folder":"%s","made":"","position":1,"sealed":1,"sha256":"","proof":"whole","proved":""}' \
-  "$2" > ../last-backup.json
+printf '{"folder":"%s","made":"","position":1,"sealed":1,"sha256":"%s","proof":"whole","proved":""}' \
+  "$2" "$(cut -c 1-64 manifest.sha256)" > ../last-backup.json
 """

@@ -116,6 +116,26 @@ async def test_a_backup_that_was_deleted_or_found_damaged_is_replaced(machine):
     assert await machine.tasks_after(minutes=1) == ["backup"]
 
 
+@pytest.mark.parametrize("name", ["manifest.json", "manifest.sha256"])
+async def test_a_backup_whose_manifest_has_changed_is_reported_made_again_and_set_aside(
+    machine, name
+):
+    await machine.tasks_after()
+    damaged = machine.folder / machine.report.latest.folder
+    (damaged / name).write_bytes(b"")
+    assert (machine.report.latest.proof, *machine.report.problems) == ("fails", "backup-damaged")
+    machine.fail("backup")
+    assert (await machine.tasks_after(minutes=1), damaged.exists()) == (["backup"], True)
+
+    machine.repair("backup")
+    assert await machine.tasks_after(minutes=2) == ["backup"]
+
+    aside = machine.folder / "damaged" / damaged.name
+    assert (machine.report.problems, damaged.exists(), aside.exists()) == ({}, False, True)
+    await machine.tasks_after(days=8)
+    assert not aside.exists()
+
+
 async def test_rotation_spares_the_last_good_backup_manual_ones_and_a_discarded_logs(machine):
     await machine.tasks_after()
     other_log = machine.report.latest.folder

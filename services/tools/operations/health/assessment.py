@@ -15,6 +15,8 @@ from typing import Any, Final, Literal
 from services.access.mode import Mode
 from services.tools.operations.health.backup_marker import BackupMarker
 from services.tools.operations.health.backup_report import (
+    BACKUP_NOT_COPIED,
+    KEYS_NOT_COPIED,
     LATEST_GONE,
     STATE_UNKNOWN,
     BackupReport,
@@ -258,6 +260,7 @@ class HealthReport:
     backup_hours: float | None
     backup: Backup | None
     never_backed_up: bool
+    lacks_copy_elsewhere: bool
     extra_backups: ExtraBackups | None
     uncopied: Uncopied | None
     commit_point: CommitPointStatus | None
@@ -321,7 +324,10 @@ def assess_health(
     )
     extra_backups = None
     uncopied = None
+    lacks_copy_elsewhere = False
     if now.caretaker is not None:
+        warned = now.caretaker.backups.warnings
+        lacks_copy_elsewhere = BACKUP_NOT_COPIED in warned or KEYS_NOT_COPIED in warned
         extra_backups = now.caretaker.backups.extra
         uncopied = now.caretaker.uncopied
     scheduled = None if now.backup_asked or now.caretaker is None else now.caretaker.backups
@@ -348,6 +354,7 @@ def assess_health(
         and scheduled.latest is None
         and STATE_UNKNOWN not in scheduled.problems
         and LATEST_GONE not in scheduled.warnings,
+        lacks_copy_elsewhere=lacks_copy_elsewhere,
         extra_backups=extra_backups,
         uncopied=uncopied,
         commit_point=commit_point,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import hashlib
+from functools import lru_cache
 from typing import TYPE_CHECKING, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, ValidationError
@@ -37,3 +39,29 @@ def read_marker(path: Path) -> BackupMarker | None:
         return BackupMarker.model_validate_json(path.read_bytes())
     except (OSError, ValidationError):
         return None
+
+
+def has_changed(backup: Path, marker: BackupMarker) -> bool:
+    """Return whether the manifest of *backup*, or the file with its hash, is no longer the one that was verified."""
+    manifest = backup / "manifest.json"
+    try:
+        state = manifest.stat()
+        digest = _hash_manifest(manifest, state.st_ino, state.st_size, state.st_ctime_ns)
+        stated = (backup / "manifest.sha256").read_bytes()
+    except OSError:
+        return True
+    return digest != marker.sha256 or stated != f"{digest}  {manifest.name}\n".encode()
+
+
+def as_checked(marker: BackupMarker, folder: Path) -> BackupMarker:
+    """Return *marker* with a failed proof if its backup is in *folder* and has changed."""
+    backup = folder / marker.folder
+    if backup.is_dir() and has_changed(backup, marker):
+        return marker.model_copy(update={"proof": "fails"})
+    return marker
+
+
+# The caretaker asks every few seconds, and a manifest can have many megabytes.
+@lru_cache(maxsize=16)
+def _hash_manifest(path: Path, *_version: int) -> str:
+    return hashlib.sha256(path.read_bytes()).hexdigest()

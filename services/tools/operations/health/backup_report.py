@@ -13,6 +13,9 @@ STATE_UNKNOWN: Final = "backup-state"
 """The key of the problem that the backup folder cannot be read, so that nothing is known about the backups."""
 LATEST_GONE: Final = "latest-backup-gone"
 """The key of the warning that the latest backup has disappeared, while earlier ones remain."""
+BACKUP_NOT_COPIED: Final = "backup-not-copied"
+KEYS_NOT_COPIED: Final = "keys-not-copied"
+"""The keys of the warnings that no current backup, or copy of the keys, would survive the machine."""
 
 
 @dataclass(frozen=True, slots=True)
