@@ -320,7 +320,10 @@ def test_every_variable_of_the_compose_file_is_in_the_example_and_a_default_is_t
     for name, kind, default in used:
         assert kind, f"{name} neither has a default nor is required"
         # These defaults stand for "no file", which the example writes as an empty value.
-        if kind == "-" and default and "LOGO" not in name and name != "THIDUA_ENV_FILE":
+        is_file = "LOGO" in name or name == "THIDUA_ENV_FILE"
+        # Each release chooses the images of other projects.
+        is_image = name.endswith("_IMAGE") and not default.startswith("thidua")
+        if kind == "-" and default and not (is_file or is_image):
             assert default == example[name], name
 
 
