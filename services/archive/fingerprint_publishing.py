@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 import structlog
 
+from services.reporting.as_of import read_models_as_of
 from services.reporting.fingerprint import (
     IDLE_TIME_RATIO,
     fingerprints_of_snapshot,
@@ -29,6 +31,8 @@ log = structlog.get_logger(__name__)
 
 IDLE_SECONDS: Final = 2.0
 """The time for which the log must be idle before the fingerprints are published."""
+_NEW_LOG_ENTRIES: Final = 2000
+"""The size up to which a log is cheap to replay in memory."""
 
 
 def task_while_idle(
@@ -62,6 +66,7 @@ def fingerprint_task(engine: Engine, archive: Archive) -> BackgroundTask:
     Return the task that publishes the read models' content hashes (fingerprints) whenever the log is idle.
 
     They are published once per log position, after both the archive and the read models have reached it.
+    A new log gets its first ones even while it is busy, because no audit passes without any.
     """
 
     async def publish(position: int) -> None:
@@ -70,7 +75,32 @@ def fingerprint_task(engine: Engine, archive: Archive) -> BackgroundTask:
             if prints is not None:
                 await asyncio.to_thread(publish_fingerprints, archive, position, prints)
 
-    return task_while_idle("fingerprints", archive, publish, IDLE_SECONDS)
+    while_idle = task_while_idle("fingerprints", archive, publish, IDLE_SECONDS)
+
+    async def step() -> None:
+        if archive.is_writer and _is_new_and_unpublished(archive):
+            await asyncio.to_thread(_publish_rebuilt_fingerprints, archive)
+        await while_idle.step()
+
+    return replace(while_idle, step=step)
+
+
+def _is_new_and_unpublished(archive: Archive) -> bool:
+    return 0 < archive.position <= _NEW_LOG_ENTRIES and not any(archive.public.glob(f"{FOLDER}/*"))
+
+
+def _publish_rebuilt_fingerprints(archive: Archive) -> None:
+    """Publish the fingerprints of the sealed entries. The live read models of a busy log are seldom at that position."""
+    files = archive.tile_folder()
+    engine = read_models_as_of(
+        lambda after, most: list(files.entries(after, after + most)), files.size
+    )
+    try:
+        with read_snapshot(engine) as read:
+            prints = fingerprints_of_snapshot(read)
+    finally:
+        engine.dispose()
+    publish_fingerprints(archive, files.size, prints)
 
 
 def are_fingerprints_published(archive: SealedLog, position: int) -> bool:
