@@ -155,7 +155,7 @@ class RemoteArchive:
         claimed = self.claimed_policy()
         if has_fingerprint(claimed, fingerprint):
             return claimed
-        return require_fingerprint(claimed, fingerprint, self._download_log_keys())
+        return require_fingerprint(claimed, fingerprint, self.download_log_keys())
 
     def copy_log(
         self,
@@ -176,7 +176,7 @@ class RemoteArchive:
             policy.check(newest)
         except ArchiveFaultError as error:
             with suppress(ArchiveAwayError):
-                if is_superseded(policy.log, self._download_log_keys()):
+                if is_superseded(policy.log, self.download_log_keys()):
                     error.remedy = both(*NEWER_KEY)
             raise
         if newest.size < local_size:
@@ -241,7 +241,7 @@ class RemoteArchive:
             if path == latest or not self._is_local_file_up_to_date(folder, path):
                 write_whole(folder / path, self._download_notes(path), folders=written)
         if LOG_KEYS in lines:
-            write_whole(folder / LOG_KEYS, write_log_keys(self._download_log_keys()))
+            write_whole(folder / LOG_KEYS, write_log_keys(self.download_log_keys()))
         sync_folders(written)
         return True
 
@@ -260,7 +260,8 @@ class RemoteArchive:
                     write_whole(folder / FORMER_NOTES / path, (folder / path).read_bytes())
                     (folder / path).unlink()
 
-    def _download_log_keys(self) -> tuple[NoteKey, ...]:
+    def download_log_keys(self) -> tuple[NoteKey, ...]:
+        """Return the keys that the server lists, oldest first; it has no list until a key is replaced."""
         try:
             return parse_log_keys(self._download(LOG_KEYS, MOST_NOTE_BYTES, _parse_log_keys))
         except _NotFoundError:
@@ -274,7 +275,7 @@ class RemoteArchive:
             policy.check(checkpoint)
         except ArchiveFaultError:
             # The copy may be older than the policy's key. It is still kept only if a log under that key extends it.
-            keys = self._download_log_keys()
+            keys = self.download_log_keys()
             former = keys[: keys.index(policy.log)] if policy.log in keys else ()
             if not any(checkpoint.signed_by(key)[0] for key in former):
                 raise

@@ -8,7 +8,7 @@ import { MAX_NOTE_BYTES, parseNoteKey } from "./notes.mjs";
 import { sha256 } from "./platform.mjs";
 
 export const LOG_KEY = "log-key";
-const LOG_KEYS = "log-keys";
+export const LOG_KEYS = "log-keys";
 const FINGERPRINT_DIGITS = 24;
 const emptyPolicy = () => ({ witnesses: new Map(), groups: new Map(), quorum: "none", log: null, root: null });
 

@@ -6,6 +6,7 @@ from random import Random
 import httpx
 from playwright.sync_api import expect
 
+from services.archive.signer import countersign_archive
 from services.ballots.domain.secret_ballots.drafting import build_opening_event_from_draft
 from services.tools.scenarios.voters import Voters
 from tests.ballots.secret_ballots.phieu_kin import NAME, UUID, draft
@@ -19,7 +20,9 @@ from thidua.custody.key_ceremony import drilled, next_step
 from thidua.custody.recount import check_fixed, recount
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
+from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import PATIENCE, wait_until
+from thidua.tlog.notes import NoteSigner
 
 CYCLE = "BVHTTDL/BGPB/2020"
 UNITS = ("LCA", "LCH", "LSN", "SLA", "HGI", "DBN", "CBG")
@@ -62,6 +65,13 @@ class Ceremony(OpenDesk):
         # Only the server's thread writes to the log.
         answer = httpx.post(self.url("/v1/events"), content=jws, timeout=PATIENCE)
         assert answer.is_success, answer.text
+
+    def replace_log_key(self):
+        """Add a newer key to the log's, as ``log replace-keys`` does."""
+        old = self._archive.signer
+        new = NoteSigner(old.name, SigningKey.generate(Algorithm.EDDSA), former=(old.key,))
+        self._archive.signer = new
+        countersign_archive(self._archive.public, new, (old.public, new.public))
 
     def pad(self, size):
         """Lengthen the log to *size* entries. Call this before the server starts."""

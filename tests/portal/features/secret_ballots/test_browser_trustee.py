@@ -101,6 +101,33 @@ def test_a_share_outlasts_reloads_and_signing_out_stays_secret_and_is_destroyed(
         page.close()
 
 
+def test_after_a_key_replacement_she_goes_on_only_with_the_new_fingerprint(page, tmp_path):
+    def type_fingerprint(fingerprint):
+        page.locator("[name=minutes]").fill(fingerprint)
+        press(page, "trust")
+
+    with Ceremony(tmp_path) as site:
+        site.sign_in(page)
+        press(page, "agree")
+        site.take_round("committed")
+        old = site._archive.key_fingerprint()
+        site.replace_log_key()
+
+        reaches(page, "new-key")
+        type_fingerprint(old)
+        expect(page.get_by_text("Mã không khớp với khóa của sổ")).to_be_visible()
+        screenshot(page, tmp_path / "new-key.png")
+        page.reload()
+        reaches(page, "new-key")
+        type_fingerprint(site._archive.key_fingerprint().lower())
+        reaches(page, "keys")
+        page.reload()
+        for name in ("published", "sealed", "confirmed"):
+            site.take_round(name)
+        reaches(page, "confirm")
+        page.close()
+
+
 def test_a_share_that_is_not_of_its_senders_polynomial_is_refused(page, tmp_path):
     def cheat(message):
         if message.owner != 4:

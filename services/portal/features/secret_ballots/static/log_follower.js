@@ -965,10 +965,12 @@ class LogFollower {
   #keptEntries = [];
   // The entries after `seen` that are not verified yet. They outlast a dropped request.
   #downloaded = [];
+  // The ids of the log's own keys on the last checkpoint.
+  #signers = null;
 
   // `onRecorded` receives each recorded entry once, after it was verified, and returns whether a snapshot needs it.
   constructor({ archive, origin, root, onRecorded, onProgress }) {
-    Object.assign(this, { archive, onRecorded, onProgress, log: new ResumableLog(origin, root) });
+    Object.assign(this, { archive, root, onRecorded, onProgress, log: new ResumableLog(origin, root) });
   }
 
   // Return what `resume` needs. Call this only after a successful update.
@@ -1013,10 +1015,30 @@ class LogFollower {
     return size < this.seen.size && (await this.#tree.rootAt(size)) === root;
   }
 
+  // Return whether a typed key fingerprint is that of the key which signed the verified log.
+  async hasKeyFingerprint(text) {
+    const typed = await parseKeyFingerprint(text);
+    return typed !== null && hasFingerprint({ log: this.key, root: this.root }, typed);
+  }
+
+  // Set `key` to the log's newest key, and `oldestKey` to the oldest one that still signs.
+  async #readKeys(head) {
+    const signers = head.signatures.filter(({ name }) => name === head.origin).map(({ id }) => toBase64url(id));
+    if (signers.join() === this.#signers) return;
+    const readLast = async (path) => {
+      const text = toText(await this.archive.read(path, MAX_NOTE_BYTES, "V03"));
+      return parseNoteKey(text.trim().split(/\s+/).at(-1));
+    };
+    this.oldestKey = await readLast(LOG_KEY);
+    // The list exists only after a replacement.
+    this.key = signers.length > 1 ? await readLast(LOG_KEYS) : this.oldestKey;
+    this.#signers = signers.join();
+  }
+
   async readNewEntries() {
     const { archive, log } = this;
-    this.key ??= await parseNoteKey(toText(await archive.read(LOG_KEY, MAX_NOTE_BYTES, "V03")).trim());
     const head = await readCheckpoint(archive, "checkpoint", "V03");
+    await this.#readKeys(head);
     if (head.origin !== log.origin || !(await isNoteSignedBy(head, this.key, "V03"))) throw new CheckFailure("V03", `not signed by ${log.origin}`);
     const seen = { size: head.size, root: toBase64url(head.root) };
     if (seen.root === this.seen?.root) return;

@@ -154,12 +154,20 @@ async function follow(card) {
   }
 }
 
+function markAnswer(input, isRight) {
+  input.form.querySelector(".fault").hidden = isRight;
+  input.setAttribute("aria-invalid", !isRight);
+}
+
 const ACTIONS = {
   agree: (seat) => seat.agree(),
   async confirm(seat, form) {
-    const isSame = await seat.confirm(form.elements.heard.value);
-    form.querySelector(".fault").hidden = isSame;
-    form.elements.heard.setAttribute("aria-invalid", !isSame);
+    const { heard } = form.elements;
+    markAnswer(heard, await seat.confirm(heard.value));
+  },
+  async trust(seat, form) {
+    const { minutes } = form.elements;
+    markAnswer(minutes, await seat.trustKey(minutes.value));
   },
   decrypt: (seat) => seat.decrypt(),
   destroy: (seat) => seat.destroy(statement),

@@ -54,6 +54,7 @@ export class Seat {
     if (!this.#record.party) return { stage: this.#stageWithoutSecrets() };
     if (ballot.isFinished && this.#site.ballots.unfinishedWith(ballot.keys).length > 0) return { stage: "reused" };
     if (ballot.isFinished) return { stage: "finished" };
+    if (this.#trustedKey !== this.#site.log.key.vkey) return { stage: "new-key" };
     const round = await this.#generateKey();
     if (round) return { stage: "keys", ...round };
     if (ballot.fixed === null) return { stage: "keys", done: ROUNDS.length, awaited: [] };
@@ -83,7 +84,16 @@ export class Seat {
     const published = await publicTexts(party, this.place);
     const committed = { certificate: await hexHash(published.certificate), coefexps: await hexHash(published.coefexps) };
     const { drafted } = this.ballot.keys;
-    await this.#store({ party: await wrapSecret(party), committed, published, drafted, parts: {} });
+    const logKey = this.#site.log.key.vkey;
+    await this.#store({ party: await wrapSecret(party), committed, published, drafted, logKey, parts: {} });
+  }
+
+  /** Trust the log's new key if it has the fingerprint that she typed from the minutes, and return whether it has. */
+  async trustKey(typed) {
+    const { log } = this.#site;
+    if (!(await log.hasKeyFingerprint(typed))) return false;
+    await this.#store({ logKey: log.key.vkey });
+    return true;
   }
 
   /** Confirm the election if its code is what another trustee read out, and return whether it is. */
@@ -191,6 +201,11 @@ export class Seat {
 
   #send(name, ballot, message) {
     return this.#site.send(name, this.#eventData(ballot, message), `${name}:${ballot.drafted.slice(0, 32)}:${this.place.owner}`);
+  }
+
+  /** The log's key when she took the share, or when she last typed its fingerprint. Release 0.13.0 stored none. */
+  get #trustedKey() {
+    return this.#record.logKey ?? this.#site.log.oldestKey.vkey;
   }
 
   /** Her progress in this election; several elections can use one key. */
