@@ -60,7 +60,21 @@ def test_a_changed_figure_under_a_genuine_checkpoint_is_never_confirmed(archive,
         edited(workbook, "figure", "xl/worksheets/sheet1.xml", "<v>98.5<", "<v>99.5<"),
         edited(workbook, "format", "xl/styles.xml", 'formatCode="0.0"', 'formatCode="\\9\\9"'),
     ]
-    assert check(archive, *forged, archive.checkpoint.text) == (0, [("continued", False)] * 5)
+    assert check(archive, *forged, archive.checkpoint.text) == (9, [("continued", False)] * 5)
+
+
+def test_a_file_that_resembles_no_paper_does_not_pass_on_its_checkpoint(archive, ranking):
+    other = Document()
+    other.add_paragraph("Tặng Cờ thi đua cho một đơn vị khác.")
+    saved = io.BytesIO()
+    other.save(saved)
+    forged = with_part(ranking[0], "rewritten", BODY, unpacked(saved.getvalue())[BODY])
+
+    result = run(archive, "--paper", forged)
+
+    assert result.exit_code == 9
+    assert "These files resemble NO paper of the log: rewritten.docx" in result.stdout
+    assert run(archive, "--paper", forged, "--strict").exit_code == 4
 
 
 def test_typed_details_stay_unconfirmed(archive, tmp_path):

@@ -128,9 +128,15 @@ class PaperCheck:
         return any(one.is_contradicted for one in self.overtaken)
 
     @property
+    def is_unmatched(self) -> bool:
+        """Whether the file has a text that resembles none of the log's papers, as after a thorough forgery."""
+        was_searched = self.changes is not None and self.paper.content is not None
+        return was_searched and self.rebuilt is None
+
+    @property
     def is_disputed(self) -> bool:
-        """Whether the paper keeps a report from passing."""
-        return self.differs or self.is_contradicted
+        """Whether the paper keeps an audit from passing."""
+        return self.differs or self.is_contradicted or self.is_unmatched
 
     @property
     def needs_text_caveat(self) -> bool:

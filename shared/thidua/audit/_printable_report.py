@@ -22,6 +22,7 @@ from thidua.audit._paper_differences import (
 )
 from thidua.audit._repair.concerns import by_office, most_serious
 from thidua.audit._verdict import (
+    describe_key_replacements,
     describe_steps,
     distinct_changes,
     list_unproven,
@@ -251,6 +252,7 @@ def _list_attention(found: Verified) -> list[str]:
     if any(year.changes for year in found._years or ()):
         vi = "Có kết quả thay đổi sau hội nghị, nêu tại phần VII."
         remarks.append(both(vi, "Results changed after a conference; see part VII."))
+    remarks += describe_key_replacements(found)
     if found.origin.startswith("sandbox/"):
         vi = "Đây là sổ thử, không có giá trị chính thức."
         remarks.append(both(vi, "This is a sandbox, which has no official standing."))

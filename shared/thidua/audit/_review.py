@@ -9,6 +9,7 @@ from thidua.audit._causes import Causes
 from thidua.audit._caveats import Caveat, CaveatList, Severity, short_type
 from thidua.audit._coverage import Coverage, OfficeCoverage
 from thidua.audit._file_review import FileReview
+from thidua.audit._internal_errors import naming_internal_errors
 from thidua.audit._paper_review import PaperCheck, check_checkpoint
 from thidua.audit._power_review import PowerReview
 from thidua.audit._receipt_review import ReceiptReview, needed_keys
@@ -69,8 +70,8 @@ class Review:
     The set of extra audits (reviews) that run during one replay of the log.
 
     Call :meth:`before_entry` and :meth:`observe` for each entry, then :meth:`finish`. *folds* holds the
-    services' states; without them, arrival times are not audited. The archive *tiles* must end where the
-    replay ends. If *focus* names a cycle or registry, findings that affect only others are left out.
+    services' states; without them, arrival times are not audited. The replay ends with the archive *tiles*, or at
+    the position *until*. If *focus* names a cycle or registry, findings that affect only others are left out.
     """
 
     def __init__(
@@ -81,6 +82,7 @@ class Review:
         evidence: PublisherEvidence,
         *,
         focus: str | None = None,
+        until: int | None = None,
     ) -> None:
         self.caveats = CaveatList()
         self.on_behalf: list[OnBehalf] = []
@@ -107,14 +109,17 @@ class Review:
         self._files = FileReview(evidence.files, report) if evidence.files else None
         self._timing = None
         if folds:
-            end_ms = _estimate_end(tiles)
+            end_ms = _estimate_end(tiles, tiles.size if until is None else until)
             self._timing = TimingReview(authentic, folds, report, end_ms, receipts.is_confirmed)
 
+    @naming_internal_errors()
     def before_entry(self, entry: Entry) -> None:
         """Let the receipt audit inspect the next log entry before the replay applies it."""
         if self._receipts is not None:
             self._receipts.before_entry(entry)
 
+    # The replay calls this, and takes an unexpected error for a forged event.
+    @naming_internal_errors()
     def observe(self, entry: Entry, opened: Opened | None) -> None:
         """Run each audit on a log entry that has been authenticated, before the entry changes the services' state."""
         event = None if opened is None else opened.event
@@ -194,13 +199,13 @@ def _filter_reporter_by_result(
     return report_if_relevant
 
 
-def _estimate_end(tiles: TileFolder) -> int:
+def _estimate_end(tiles: TileFolder, until: int) -> int:
     """
-    Return the latest arrival time among the log's last entries.
+    Return the latest arrival time among the last entries up to the position *until*.
 
     Return 0 if those entries are damaged; the replay reports that separately.
     """
     try:
-        return max(arrival_of(raw) for _, raw in tiles.entries(max(0, tiles.size - WIDTH)))
+        return max(arrival_of(raw) for _, raw in tiles.entries(max(0, until - WIDTH), until))
     except (ArchiveFaultError, ArchiveUnreadableError, ValueError):
         return 0

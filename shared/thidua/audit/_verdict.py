@@ -158,14 +158,18 @@ def _group_of(check: PaperCheck) -> str:
 
 
 def name_disputed_papers(verified: Verified) -> list[str]:
-    """Return the sentences that name the papers that differ from the log's, and the decisions that it contradicts."""
+    """Return the sentences that name the papers that differ from the log's or resemble none, and the decisions that it contradicts."""
     differing = both("CÓ VĂN BẢN KHÁC SỔ", "These papers DIFFER from the log")
     contradicted = both(
         "CÓ QUYẾT ĐỊNH TRÁI VỚI KẾT QUẢ TRONG SỔ",
         "These decisions CONTRADICT what the log has since decided",
     )
+    unmatched = both(
+        "CÓ TỆP KHÔNG GIỐNG VĂN BẢN NÀO LẬP TỪ SỔ", "These files resemble NO paper of the log"
+    )
     return [
         *_name_papers(differing, [check for check in verified.papers if check.differs]),
+        *_name_papers(unmatched, [check for check in verified.papers if check.is_unmatched]),
         *_name_papers(contradicted, [check for check in verified.papers if check.is_contradicted]),
     ]
 
@@ -174,6 +178,17 @@ def _name_papers(heading: str, checks: list[PaperCheck]) -> list[str]:
     if not checks:
         return []
     return [concat(heading, f": {', '.join(check.paper.name for check in checks)}.")]
+
+
+def describe_key_replacements(verified: Verified) -> list[str]:
+    """Return the sentence that says how often the log's key was replaced, if it ever was."""
+    count = verified._key_replacements
+    if not count:
+        return []
+    vi = f"Khóa của sổ đã được thay {count} lần. Hãy hỏi cơ quan chủ trì về lý do, và dùng mã nhận dạng sổ trong biên bản mới nhất."
+    times = "once" if count == 1 else f"{count} times"
+    en = f"The log's key was replaced {times}. Ask the authority why, and use the key fingerprint in its latest minutes."
+    return [both(vi, en)]
 
 
 def list_unproven(verified: Verified) -> list[str]:

@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Final
 
 from thidua._language import both, message_of
 from thidua._worker_pools import WorkerLostError
+from thidua.audit._internal_errors import InternalError
+from thidua.audit.checks import Verdict
 from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import ThiduaError
@@ -73,7 +75,7 @@ class Telling:
     unreadable: str | None = None
 
     @contextmanager
-    def noting(self) -> Iterator[None]:
+    def noting(self, *, _is_log_sound: bool = False) -> Iterator[None]:
         """
         Catch errors raised in the ``with`` block and store their messages.
 
@@ -90,6 +92,8 @@ class Telling:
         except (ThiduaError, EnvelopeError, FormError) as error:
             self.fault = message_of(error)
         except (LookupError, ValueError, TypeError) as error:
+            if _is_log_sound:
+                raise InternalError(error) from error
             # The export trusts recorded events, so a sequence that it cannot process was never accepted by
             # the judge.
             name = type(error).__name__
@@ -114,7 +118,10 @@ def hold_secret_ballots(told: Telling, found: Findings, jobs: int = 0) -> None:
     """Verify the proofs of every secret ballot in the collected log entries, and record the outcome."""
     verified_count = 0
     if told.fault is None and told.unreadable is None:
-        with told.noting():
+        is_sound = any(
+            one.check == "V13" and one.verdict is Verdict.HOLDS for one in found.results()
+        )
+        with told.noting(_is_log_sound=is_sound):
             verified_count = hold_archives(archives_in(told.entries), jobs)
     if told.unreadable is not None:
         found.unreadable(CHECK, told.unreadable)

@@ -33,6 +33,7 @@ from thidua.audit.workers import Held, WorkerFindings
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import ThiduaError
 from thidua.text_files import as_utf8
+from thidua.tlog._log_keys import read_log_keys
 from thidua.tlog._release_ranges import UPGRADE_ADVICE, name_release_range
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNote, KeptNotes
@@ -78,6 +79,8 @@ class Verified:
     """Each year's results, if they were asked for and the log's decisions could be replayed."""
     _records: Mapping[int, Step] = field(default_factory=dict)
     """The first and last entries and those of ``on_behalf`` in words, under the same condition."""
+    _key_replacements: int = 0
+    """How often the log's key was replaced, by the archive's own list."""
 
     @property
     def fails(self) -> bool:
@@ -117,6 +120,7 @@ class Verified:
                 one.document() | one.detail | {"items": [item.document() for item in one.concerns]}
                 for one in self._losses
             ],
+            "key_replacements": self._key_replacements,
             "counts": dict(self.counts),
             "disclosed": [row._asdict() for row in self.disclosed],
             "caveats": [caveat.document() for caveat in self.caveats],
@@ -233,6 +237,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         tuple(findings.papers) or _unchecked_papers(task),
         years,
         records,
+        len(read_log_keys(task.folder)[1:]),
     )
 
 
@@ -395,7 +400,9 @@ def _read_published_fingerprints(
         note = next((note for note in known if not _is_from_later_growth(task, newest, note)), None)
         if note is None:
             findings.not_checked(
-                "V15", "kho lưu không có mã băm công bố", "no published fingerprints"
+                "V15",
+                "kho lưu không có mã băm công bố; nếu sổ vừa được lập, hãy chờ một phút rồi chép lại",
+                "no published fingerprints; if the log was just founded, copy it again in a minute",
             )
             return None
         prints = read_prints(_reject_truncated_signed_note(note.raw, note.where), task.policy.log)

@@ -17,6 +17,7 @@ from thidua._language import both, message_of
 from thidua._worker_pools import limit_workers
 from thidua.audit._caveats import Caveat
 from thidua.audit._coverage import OfficeCoverage
+from thidua.audit._internal_errors import UNEXPECTED_ERRORS, naming_internal_errors
 from thidua.audit._paper_review import PaperCheck
 from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
 from thidua.audit._summaries import office_names
@@ -280,7 +281,7 @@ def _replay_decisions(
             review.before_entry(entry)
             try:
                 opened = rejudging.take(entry)
-            except (LookupError, ValueError, TypeError, AttributeError, ArithmeticError) as error:
+            except UNEXPECTED_ERRORS as error:
                 # Judges trust recorded events, so an event that they cannot apply was never accepted by them.
                 what = (
                     both("bộ xét không nhận", "the judges cannot apply this event")
@@ -364,7 +365,9 @@ def _finish_review(part: WorkerFindings, review: Review) -> None:
 def _catch_and_record_errors(part: WorkerFindings) -> Iterator[None]:
     """Catch errors from reading and verifying log entries, and add them to the worker's results."""
     try:
-        yield
+        # Another process would get the error without its place in the code.
+        with naming_internal_errors():
+            yield
     except NotAuthenticError as error:
         part.faults.append(Fault(_CHECK_BY_RULE[error.check], error.position, error.what))
     except NotFollowingError as error:

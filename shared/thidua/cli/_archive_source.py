@@ -13,6 +13,7 @@ import typer
 
 from thidua._language import both, concat
 from thidua._temporary import temporary_folder
+from thidua.audit._internal_errors import InternalError, naming_internal_errors
 from thidua.audit._zip_archive import extract_archive
 from thidua.audit.verifying import policy_in
 from thidua.cli._progress import progress_bar
@@ -31,11 +32,13 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
     from thidua.audit._download import RemoteArchive
+    from thidua.audit.verifying import Verified
     from thidua.tlog.policy import Policy
 
 EXIT_FAILS: Final = 4
 EXIT_NOT_CHECKED: Final = 9
 _EXIT_UNAVAILABLE: Final = 7
+_EXIT_INTERNAL: Final = 1
 
 PolicyOption = Annotated[
     Path | None,
@@ -116,15 +119,27 @@ class TrustAnchor:
 
 @contextmanager
 def exit_on_archive_error() -> Iterator[None]:
-    """Print an error and exit with 4 if the archive is wrong, 7 if it could not be fetched, or 9 if it could not be checked."""
+    """Print an error and exit with 4 if the archive is wrong, 7 if it is away, 9 if it is unchecked, or 1 if this program failed."""
     try:
-        yield
+        with naming_internal_errors():
+            yield
     except ThiduaError as error:
         echo(concat(error, "\n", error._printed_advice()), err=True)
         code = EXIT_FAILS if isinstance(error, ArchiveFaultError) else EXIT_NOT_CHECKED
         if isinstance(error, _FileNotServedError):
             code = _EXIT_UNAVAILABLE
+        elif isinstance(error, InternalError):
+            code = _EXIT_INTERNAL
         raise typer.Exit(code) from None
+
+
+def verdict_exit_code(verified: Verified) -> int:
+    """Return 4 for a log that fails, 9 if something is unchecked or a paper disagrees with the log, and otherwise 0."""
+    if verified.fails:
+        return EXIT_FAILS
+    if verified.holds and not any(check.is_disputed for check in verified.papers):
+        return 0
+    return EXIT_NOT_CHECKED
 
 
 def is_url(source: str) -> bool:

@@ -18,11 +18,11 @@ from thidua.audit._verdict import format_answer
 from thidua.audit.verifying import Verified, verify
 from thidua.cli._archive_source import (
     EXIT_FAILS,
-    EXIT_NOT_CHECKED,
     TrustAnchor,
     copy_archive,
     is_url,
     open_archive,
+    verdict_exit_code,
 )
 from thidua.cli._progress import progress_bar
 from thidua.client._receipt_files import files_in, read_receipt_files
@@ -106,17 +106,11 @@ def audit_log(
     _save_rebuilt_papers(folder, verified)
     path = _save_report(folder, scope, render_report(scope, verified, chosen))
     conclusion = in_language(format_answer(verified, lists_warnings=False), chosen)
-    return AuditReport(_exit_code(verified), conclusion, path, verified)
+    return AuditReport(verdict_exit_code(verified), conclusion, path, verified)
 
 
 def _optional_path(path: str | Path | None) -> Path | None:
     return None if path is None else Path(path)
-
-
-def _exit_code(verified: Verified) -> int:
-    if verified.holds and not any(check.is_disputed for check in verified.papers):
-        return 0
-    return EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED
 
 
 class _ReportAmongEvidenceError(RejectError):

@@ -23,6 +23,7 @@ from thidua.audit._paper_differences import (
 from thidua.audit._paper_files import find_papers_among_attachments, read_papers
 from thidua.audit._review import PublisherEvidence
 from thidua.audit._verdict import (
+    describe_key_replacements,
     describe_steps,
     distinct_changes,
     format_verdict,
@@ -44,6 +45,7 @@ from thidua.cli._archive_source import (
     TrustAnchor,
     exit_on_archive_error,
     open_archive,
+    verdict_exit_code,
 )
 from thidua.cli._help import command_help
 from thidua.cli._progress import progress_bar
@@ -70,7 +72,7 @@ _STRICT_FAILURE = both("KHÔNG ĐẠT --strict: có cảnh báo.", "--strict fai
     Kiểm tra một bản sao của sổ.
 
     Lấy mã nhận dạng sổ (FINGERPRINT) từ biên bản lập sổ, không lấy từ trang web. Mã thoát 0: mọi phép kiểm đã
-    chạy và đều đạt; 4: có phép kiểm không đạt; 9: có điều chưa kiểm được.
+    chạy và đều đạt; 4: có phép kiểm không đạt; 9: có điều chưa kiểm được, hoặc có văn bản khác sổ.
     """,
     examples=[
         "thidua archive copy https://thidua.example.vn copy --fingerprint FINGERPRINT",
@@ -182,7 +184,8 @@ def verify_folder(
     Verify a copy of the log.
 
     Take the key fingerprint from the paper record that was made when the log was set up, not from the site.
-    Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked.
+    Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked,
+    or a paper differs from the log or contradicts its awards.
     """
     trust = TrustAnchor.from_options(policy, fingerprint)
     source = open_archive(str(folder), trust, read_token_file)
@@ -219,8 +222,8 @@ def verify_folder(
         if as_json or not chosen_language():
             echo(_STRICT_FAILURE, err=True)
         raise typer.Exit(EXIT_FAILS)
-    if not verified.holds:
-        raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
+    if code := verdict_exit_code(verified):
+        raise typer.Exit(code)
 
 
 def _fails_on_warnings(found: Verified) -> bool:
@@ -273,6 +276,7 @@ def _format_log(found: Verified) -> list[str]:
         labelled(both("Sổ", "log"), 16, found.origin),
         labelled(both("Số mục", "entries") + " ", 16, found.size),
         labelled(both("Gốc", "root"), 16, found.root or "–"),
+        *describe_key_replacements(found),
     ]
 
 
