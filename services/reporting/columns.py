@@ -152,10 +152,15 @@ def mark_log_order_dependent(column: Column[Any]) -> Column[Any]:
 
 
 def define_table(
-    name: str, vi: str, en: str, *columns: Column[Any], appended: bool = False
+    name: str,
+    vi: str,
+    en: str,
+    *columns: Column[Any],
+    appended: bool = False,
+    metadata: MetaData = METADATA,
 ) -> Table:
     """
-    Define a read-model table with a Vietnamese and an English description.
+    Define a table with a Vietnamese and an English description. With other *metadata*, it is no read model's.
 
     Raise :class:`TypeError` if a column has no description and its name is not in ``_DEFAULT_DESCRIPTIONS``.
     """
@@ -164,7 +169,7 @@ def define_table(
             msg = f"{name}.{column.name}: add a Vietnamese and an English description after the column name"
             raise TypeError(msg)
     info = {APPEND_ONLY: appended, DESCRIPTION_KEY: ColumnDescription("table", vi, en)}
-    return Table(name, METADATA, *columns, info=info)
+    return Table(name, metadata, *columns, info=info)
 
 
 def _column(

@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import DESCRIPTION_KEY, canonical_json
 from services.reporting.projections import ALL
+from services.reporting.projections.log.search_index import search_entries
+from services.reporting.projections.log.search_queries import withheld_positions_in_index
 from services.reporting.spreadsheets import Sheet, build_xlsx_workbook, csv_file
 from thidua.clock import LOCAL, parse_instant
 
@@ -19,8 +21,11 @@ if TYPE_CHECKING:
     from sqlalchemy import Table
 
     from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
     from services.reporting.spreadsheets import Cell
 
+CURRENT: Final = "current"
+"""The folder of an export that holds the tables of what is in force."""
 _DECIMAL_PATTERN: Final = re.compile(r"-?\d{1,15}(\.\d{1,6})?", re.ASCII)
 
 
@@ -29,6 +34,16 @@ def all_tables() -> Iterator[tuple[str, Table]]:
     for model in ALL:
         for table in model.tables:
             yield model.name, table
+
+
+def published_rows(read: ReadSnapshot, table: Table) -> list[Row]:
+    """Return the rows of a table without any withheld text."""
+    rows = read.rows(table)
+    if table is search_entries and read.mask and rows:
+        # The index also holds each text as separate words, which the mask does not recognise.
+        hidden = set(withheld_positions_in_index(read))
+        return [row for row in rows if row["position"] not in hidden]
+    return rows
 
 
 def table_csv(table: Table, rows: Iterable[Row]) -> bytes:
@@ -46,19 +61,20 @@ def tables_to_workbook(
     )
 
 
-def data_dictionary(empty: Mapping[str, str]) -> bytes:
+def data_dictionary(empty: Mapping[str, str], current: Iterable[Table] = ()) -> bytes:
     """
     Return the data dictionary, which describes every table and column, as CSV.
 
-    *empty* maps a table name to the reason why the table is exported without rows.
+    *empty* maps a table name to the reason why the table is exported without rows. The *current* tables of an
+    export come first, under their paths, because read models have tables of the same names.
     """
+    tables = [(CURRENT, f"{CURRENT}/{table.name}", table) for table in current]
+    tables += [(model, table.name, table) for model, table in all_tables()]
     lines: list[tuple[str, ...]] = []
-    for model, table in all_tables():
-        lines.append(
-            (model, table.name, "", *table.info[DESCRIPTION_KEY], empty.get(table.name, ""))
-        )
+    for model, name, table in tables:
+        lines.append((model, name, "", *table.info[DESCRIPTION_KEY], empty.get(name, "")))
         lines += [
-            (model, table.name, column.name, *column.info[DESCRIPTION_KEY], "")
+            (model, name, column.name, *column.info[DESCRIPTION_KEY], "")
             for column in table.columns
         ]
     return csv_file(("model", "table", "column", "kind", "vi", "en", "empty"), lines)

@@ -86,6 +86,14 @@ class Cell:
             return self.due
         return self.state == "open"
 
+    @property
+    def report_days_late(self) -> int | None:
+        """The days by which a report missed its deadline, or ``None`` if it is not submitted."""
+        if self.rx is None:
+            return None
+        deadline = _deadline_on_day(self.until)
+        return deadline.days_late(_arrival_day(self.rx)) if deadline else 0
+
 
 @dataclass(frozen=True, slots=True)
 class BoardRow:

@@ -53,19 +53,13 @@ class Projection:
         self.handlers: dict[type[EventData], EventHandler] = {}
         self.withdrawal_handlers: dict[type[EventData], EventHandler] = {}
         self.adjusters: dict[type[EventData], Adjuster] = {}
-        self.populating_types: set[type[EventData]] = set()
         self.handlers_for_all: list[EventHandler] = []
         self.handlers_for_refused: list[EventHandler] = []
 
     def on(
-        self, *kinds: type[D], fills: bool = True
+        self, *kinds: type[D]
     ) -> Callable[[Callable[[ProjectedEntry, D, BufferedRows], None]], None]:
-        """
-        Register the decorated function as the handler for recorded events of the given types.
-
-        By default, such an event is expected to put rows in the read model. Pass ``fills=False`` if it may
-        not.
-        """
+        """Register the decorated function as the handler for recorded events of the given types."""
 
         def register(handler: Callable[[ProjectedEntry, D, BufferedRows], None]) -> None:
             for kind in kinds:
@@ -73,8 +67,6 @@ class Projection:
                     msg = f"{self.name} projects {kind.__name__} twice"
                     raise TypeError(msg)
                 self.handlers[kind] = handler
-                if fills:
-                    self.populating_types.add(kind)
 
         return register
 

@@ -16,7 +16,6 @@ import pytest
 from services.reporting.columns import METADATA
 from services.reporting.fingerprint import projection_versions
 from services.reporting.projections import ALL
-from services.reporting.snapshot import ReadSnapshot
 from services.reporting.spreadsheets import csv_cell
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
 from services.tools.auditing.facts import collect_cycle_events
@@ -270,7 +269,8 @@ def test_an_export_has_every_entry_every_table_its_meaning_and_every_hash(
     for name, digest in listed.items():
         assert hashlib.sha256((out / name).read_bytes()).hexdigest() == digest
     meant = list(csv.DictReader(StringIO((out / DICTIONARY).read_bytes().decode("utf-8-sig"))))
-    assert {(row["table"], row["column"]) for row in meant if row["column"]} == {
+    stored = [row for row in meant if row["model"] != "current"]
+    assert {(row["table"], row["column"]) for row in stored if row["column"]} == {
         (table.name, column.name) for table in METADATA.tables.values() for column in table.columns
     }
     assert all(row["vi"] and row["en"] for row in meant)
@@ -304,15 +304,6 @@ def test_nothing_is_written_for_a_moment_before_the_first_entry(
     out = tmp_path / "out"
     result = run(sealed_year, tmp_path, "export", "--to", str(out), "--at", "1999-01-01")
     assert (result.exit_code, out.exists()) == (2, False)
-
-
-def test_a_read_model_that_should_not_be_empty_ends_the_export(
-    sealed_year: Copy, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(ReadSnapshot, "count", lambda *_: 0)
-    result = run(sealed_year, tmp_path, "export", "--to", str(tmp_path / "out"))
-    assert result.exit_code == 9
-    assert "units: trống dù nhật ký có" in result.stderr
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+84", "-x", "@SUM(A1)", "\tx", "\r=x"])

@@ -27,7 +27,7 @@ PATH = re.compile(
     r"(?:[\w.-]+/)*[\w.-]+\.(?:py|md|lua|html|css|toml|jsonl|json|yaml|cjs)|(?:[\w.-]+/){2,}"
 )
 MADE_WHEN_RUN = re.compile(
-    r"^(thidua\.toml|report\.json|lca\.json|outbox\.(?:jsonl|sqlite3))$|^deploy/(\.env|secrets/|backups/|example-data/)|^founded\.json$|^/|daemon\.json$|^(last-backup|log|manifest|redis|gate)\.json$"
+    r"^(thidua\.toml|events\.jsonl|report\.json|lca\.json|outbox\.(?:jsonl|sqlite3))$|^deploy/(\.env|secrets/|backups/|example-data/)|^founded\.json$|^/|daemon\.json$|^(last-backup|log|manifest|redis|gate)\.json$"
     r"|^(secrets/)?(alerts|webhooks)\.toml$|^acknowledged-findings\.json$|^compose\.override\.yaml$"
 )
 SETTING = re.compile(r"\bTHIDUA_[A-Z_]*[A-Z]\b")

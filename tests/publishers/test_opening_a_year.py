@@ -1,4 +1,4 @@
-"""The manual's commands open a year in a new sandbox, and programs alone run it to the next chair."""
+"""The manual's commands open a year in a new sandbox, programs alone run it to the next chair, and an auditor reads it."""
 
 import json
 import subprocess
@@ -6,17 +6,21 @@ import sys
 from datetime import datetime
 from pathlib import Path
 
+import httpx
 import pytest
 
 import thidua
+from tests.audit.every_command import audit_with_every_command
 from tests.support.paths import ROOT
 from tests.tools.serve.running import Served
 from thidua import events
+from thidua.client._access import read_token_digest
 from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system
 
 YEAR = "BNV/CUM1/2027"
+TOKEN = "thidua-read-example"
 UNITS = ("AA", "BB", "CC", "DD", "EE")
 
 
@@ -36,12 +40,32 @@ def run(folder, *words, stdin="", code=0):
     return done.stdout
 
 
-def test_programs_open_a_year_and_elect_the_next_chair(tmp_path):
-    # The year is moved into the far future, so that the sandbox's clock alone dates every event.
+def write_example(path):
+    """Write the manual's example, and return its original text."""
     text = (ROOT / "examples/open_year.jsonl").read_text(encoding="utf-8")
-    (tmp_path / "open_year.jsonl").write_text(
-        text.replace("2027", "2127").replace("2026-12", "2126-12"), encoding="utf-8"
+    # The year is moved into the far future, so that the sandbox's clock alone dates every event.
+    path.write_text(text.replace("2027", "2127").replace("2026-12", "2126-12"), encoding="utf-8")
+    return text
+
+
+def audit(served, authority, folder):
+    """Issue a read token, and return what goes wrong when an auditor runs every command on the site's log."""
+    token = folder / "ma-xem.txt"
+    token.write_text(TOKEN)
+    issued = events.ReadTokenIssued(
+        digest=read_token_digest(TOKEN), name="Thanh tra", purpose="auditor"
     )
+    served.wait_until_verifiable(authority.publish(issued, "BNV").position)
+    checkpoint = f"{served.url}/archive/checkpoint"
+    wait_until(
+        lambda: httpx.get(checkpoint, headers={"Thidua-Access": TOKEN}).is_success, "the token"
+    )
+    policy = served.data / "secrets/founding/policy.txt"
+    return audit_with_every_command(served.url, policy, folder / "audit", token)
+
+
+def test_programs_open_a_year_and_elect_the_next_chair(tmp_path):
+    text = write_example(tmp_path / "open_year.jsonl")
     year, office = YEAR.replace("2027", "2127"), tmp_path / "BNV"
     (tmp_path / "server").mkdir()
     with Served(tmp_path / "server") as served:
@@ -128,3 +152,5 @@ def test_programs_open_a_year_and_elect_the_next_chair(tmp_path):
         )
         send("CC", events.RulebookAdopted, lines["rulebook-adopted"]["data"])
         send("CC", events.PledgeDrafted, {"version": 1, "theme": "Giao ước", "text": "Năm mới."})
+
+        assert audit(served, authority, tmp_path) == []

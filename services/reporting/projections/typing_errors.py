@@ -57,7 +57,7 @@ def _on_stated(entry: ProjectedEntry, data: u.TypingErrorStated, rows: BufferedR
     )
 
 
-@TYPING_ERRORS.on(b.TypingErrorConfirmed, fills=False)
+@TYPING_ERRORS.on(b.TypingErrorConfirmed)
 def _on_confirmed(entry: ProjectedEntry, data: b.TypingErrorConfirmed, rows: BufferedRows) -> None:
     if stated := rows.where(typing_errors, cycle=entry.subject, source=entry.source):
         rows.upsert(

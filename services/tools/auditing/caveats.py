@@ -2,29 +2,33 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
+from thidua._temporary import TemporaryFileError
 from thidua.audit._caveats import Caveat, Severity
+from thidua.audit._internal_errors import UNEXPECTED_ERRORS, InternalError
 from thidua.audit._review import PublisherEvidence, Review, is_contradicted_receipt
 from thidua.audit.rejudging import Rejudging
 from thidua.client._receipt_files import KeptReceipts
 from thidua.errors import ThiduaError
 from thidua.log.entry import read_entry
-from thidua.tlog.tiles import TileFolder
+from thidua.tlog.faults import ArchiveUnreadableError
 
 if TYPE_CHECKING:
     from services.tools.auditing.chain import Explanation
     from thidua.audit.verified_archive import HeldFolder
 
+REPLAY_STOPPED: Final = "replay-stopped"
 
-def find_caveats(
+
+def review_log(
     archive: HeldFolder, chain: Explanation, until: int, receipts: KeptReceipts | None = None
 ) -> list[Caveat]:
     """
-    Replay the log up to position *until*, and return the audit warnings (caveats) that concern the result being explained.
+    Replay the log up to position *until*, and return the audit warnings (caveats) about the subject being explained.
 
     Receipts can be compared only with the whole log. Before its end, only their countersignatures are used,
     and the conclusion says so.
@@ -41,27 +45,30 @@ def find_caveats(
         root_spki=archive.policy.root_spki,
         signatures=False,
     )
-    tiles, subject = TileFolder(archive.folder, until), chain.result.split()[1]
-    review = Review(rejudging.authentic, rejudging.folds, tiles, evidence, focus=subject)
+    subject = chain.result.split()[1]
+    review = Review(
+        rejudging.authentic, rejudging.folds, archive.files, evidence, focus=subject, until=until
+    )
     rejudging.observe_with(review.observe)
     try:
         for position, raw in archive.entries(0, until):
             entry = read_entry(position, raw)
             review.before_entry(entry)
             rejudging.take(entry)
+    except (InternalError, ArchiveUnreadableError, TemporaryFileError):
+        raise
     # Judges trust recorded events, so a forged one can raise any of these.
-    except (ThiduaError, LookupError, ValueError, TypeError, AttributeError, ArithmeticError):
+    except (ThiduaError, *UNEXPECTED_ERRORS):
         vi = "không xét lại được sổ từ đây; hãy chạy thidua verify"
         en = "the log cannot be replayed from here on; run thidua verify"
         position = rejudging.authentic.position
-        return [Caveat("replay-stopped", "V13", position, vi, en, (), Severity.INCONCLUSIVE)]
+        return [Caveat(REPLAY_STOPPED, "V13", position, vi, en, (), Severity.INCONCLUSIVE)]
     review.finish()
-    return [
-        caveat for caveat in review.caveats.finish() if _caveat_applies_to_result(caveat, chain)
-    ]
+    return review.caveats.finish()
 
 
-def _caveat_applies_to_result(caveat: Caveat, chain: Explanation) -> bool:
+def applies_to_result(caveat: Caveat, chain: Explanation) -> bool:
+    """Return whether a warning concerns the result that *chain* explains."""
     # A dropped event is in no chain, so nothing shows that the result does not depend on it.
     if is_contradicted_receipt(caveat):
         return True

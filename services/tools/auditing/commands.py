@@ -23,7 +23,7 @@ from services.reporting.projections.log.timeline import find_timeline_entry
 from services.tools.auditing import output
 from services.tools.auditing.dossiers import write_dossiers
 from services.tools.auditing.duties import compute_task_list, format_task_list
-from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
+from services.tools.auditing.explaining import RESULTS, explain
 from services.tools.auditing.exporting import DEFAULT_FORMATS, export
 from services.tools.auditing.minutes import (
     format_minutes,
@@ -42,8 +42,11 @@ from services.tools.auditing.replaying import (
 from services.tools.language import LanguageOption
 from services.tools.operations.stores.redis_connection import open_full_log_reader
 from thidua._language import both, concat
+from thidua.audit._internal_errors import InternalError, naming_internal_errors
+from thidua.audit._newer_key import find_newer_key
+from thidua.audit._unknown_entries import find_unknown_entry
 from thidua.audit.comparing import compare
-from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
+from thidua.audit.log_position import BeyondError, position_before, read_moment
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
 from thidua.cli._archive_source import (
     FingerprintOption,
@@ -58,6 +61,7 @@ from thidua.cli._terminal import chosen_language, echo, preferred_language
 from thidua.cli.answers import MachineFaultError
 from thidua.client._receipt_files import read_receipt_files
 from thidua.clock import WallClock
+from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import RejectError, ThiduaError
 from thidua.service.stream_reader import new_client
 from thidua.tlog.faults import ArchiveFaultError, _FileNotServedError
@@ -66,6 +70,7 @@ from thidua.tlog.prints import compare as compare_prints
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+EXIT_INTERNAL = 1
 EXIT_USAGE = 2
 EXIT_FAILS = 4
 EXIT_UNAVAILABLE = 7
@@ -105,14 +110,28 @@ class _UsageError(RejectError):
     """An invalid combination of command-line options."""
 
 
+class _UnreadableEventError(ThiduaError):
+    """The log has an event that this release cannot read."""
+
+    remedy = both(
+        "Lệnh thidua verify cho biết kết luận về sổ.",
+        "Run thidua verify for the verdict on the log.",
+    )
+
+
 @contextmanager
 def _exit_on_error() -> Iterator[None]:
-    """Print an error and exit with its code: 2 usage, 4 verification failed, 7 no answer, 9 could not check."""
+    """Print an error and exit with its code: 1 internal, 2 usage, 4 verification failed, 7 no answer, 9 could not check."""
     try:
-        yield
-    except (MomentError, NoSuchResultError, _UsageError) as error:
-        echo(error, err=True)
-        raise typer.Exit(EXIT_USAGE) from None
+        with naming_internal_errors():
+            try:
+                yield
+            except (EnvelopeError, FormError):
+                malformed = both("sổ có sự kiện sai dạng", "the log has a malformed event")
+                raise _UnreadableEventError(malformed) from None
+    except InternalError as error:
+        echo(concat(error, "\n", error._printed_advice()), err=True)
+        raise typer.Exit(EXIT_INTERNAL) from None
     except ArchiveFaultError as error:
         echo(
             concat(
@@ -131,7 +150,7 @@ def _exit_on_error() -> Iterator[None]:
     except RedisError as error:
         echo(concat("Redis ", both("không trả lời", "does not answer"), ": ", error), err=True)
         raise typer.Exit(EXIT_UNAVAILABLE) from None
-    except (RejectError, ValueError) as error:
+    except RejectError as error:
         echo(error, err=True)
         raise typer.Exit(EXIT_USAGE) from None
     except (ThiduaError, OSError) as error:
@@ -162,7 +181,19 @@ class _Access:
         """Yield the verified archive; a temporary copy lasts until the block ends."""
         trust = TrustAnchor.from_options(self.policy, self.fingerprint)
         with open_archive(str(source), trust, self.read_token_file) as (copy, trusted):
+            if newer := find_newer_key(copy, trusted.log):
+                echo(newer.format(), err=True)
             yield hold(copy, trusted)
+
+
+def _position(archive: HeldFolder, at: str) -> int:
+    """Return the position that *at* refers to, if this release can read the log that far."""
+    position = archive.position(at)
+    unknown = find_unknown_entry(archive.files)
+    if unknown is not None and unknown.position <= position:
+        # The read models would skip such an entry, and give wrong figures.
+        raise _UnreadableEventError(unknown.caveat.summary)
+    return position
 
 
 def _print_result(document: dict[str, Any], text: str, *, as_json: bool) -> None:
@@ -311,7 +342,7 @@ def diff(
             with access.open(other) as second_copy:
                 document, text, diverged = _compare_copies(archive, second_copy)
         else:
-            first, second = sorted(archive.position(item) for item in between or ())
+            first, second = sorted(_position(archive, item) for item in between or ())
             row_changes = changed_rows_between(archive.pages, first, second)
             diverged = False
             document = {
@@ -379,7 +410,7 @@ def explain_result(
     language = language or preferred_language()
     bar = progress_bar(language.choose("Đọc sổ", "reading the log"), quiet=as_json)
     with _exit_on_error(), access.open(folder) as archive, bar:
-        chain = explain(archive, result, archive.position(at), read_receipt_files(receipts or ()))
+        chain = explain(archive, result, _position(archive, at), read_receipt_files(receipts or ()))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
     text = output.format_explanation(chain, archive.checkpoint, language)
     _print_result(document, text, as_json=as_json)
@@ -437,7 +468,15 @@ def duties(
     )
 
 
-@command_help("Xuất sự kiện và số liệu ra tệp, kèm từ điển.")
+@command_help(
+    """
+    Xuất sự kiện và số liệu ra tệp, kèm từ điển.
+
+    Để cộng và vẽ biểu đồ, dùng bốn bảng trong thư mục current: ranking, reports, votes và signatures. Các bảng
+    khác có cả nội dung đã bị thay thế. Nội dung mà cơ quan chủ trì đã ẩn không được xuất.
+    """,
+    examples=["thidua export copy --fingerprint FINGERPRINT --to out"],
+)
 def export_folder(
     folder: Archive,
     to: Annotated[
@@ -460,11 +499,16 @@ def export_folder(
     fingerprint: FingerprintOption = None,
     read_token_file: ReadTokenOption = None,
 ) -> None:
-    """Export events and read models, with a data dictionary."""
+    """
+    Export events and read models, with a data dictionary.
+
+    For sums and charts, use the four tables in the folder current: ranking, reports, votes and signatures. The
+    other tables also hold what was replaced. Text that the authority has withheld is masked.
+    """
     access = _Access(policy, fingerprint, read_token_file)
     with _exit_on_error(), access.open(folder) as archive:
         exported = export(
-            archive, archive.position(at), to, [name.strip() for name in formats.split(",")]
+            archive, _position(archive, at), to, [name.strip() for name in formats.split(",")]
         )
     document = {
         "schema_version": 1,
@@ -510,7 +554,7 @@ def minutes(
     """Regenerate a ballot's counting minutes from the archive."""
     access = _Access(policy, fingerprint, read_token_file)
     with _exit_on_error(), access.open(folder) as archive:
-        generated = generate_minutes(archive, cycle, ballot, archive.position(at))
+        generated = generate_minutes(archive, cycle, ballot, _position(archive, at))
         if docx is not None:
             write_document(docx, generated.paper)
     document = {**minutes_to_json_dict(generated.minutes), "checkpoint": archive.checkpoint.note}
@@ -585,7 +629,7 @@ def paper(  # noqa: PLR0917 - one parameter for each option
             )
         typed = read_details(details, cycle)
         into.mkdir(parents=True, exist_ok=True)
-        position = archive.position(at)
+        position = _position(archive, at)
         document: dict[str, Any] = {"schema_version": 1}
         if evidence is None:
             written = [
@@ -643,7 +687,7 @@ def _open_log(
             )
         )
     with access.open(source) as archive:
-        yield archive, [], archive.position(at)
+        yield archive, [], _position(archive, at)
 
 
 def _resolve_position(entries: list[tuple[int, bytes]], at: str) -> int:
@@ -658,7 +702,10 @@ def _resolve_position(entries: list[tuple[int, bytes]], at: str) -> int:
 
 
 async def _read_redis_entries(url: str) -> list[tuple[int, bytes]]:
-    client = new_client(url)
+    try:
+        client = new_client(url)
+    except ValueError as error:
+        raise _UsageError(concat("--redis: ", str(error))) from None
     try:
         log = await open_full_log_reader(client)
         entries: list[tuple[int, bytes]] = []

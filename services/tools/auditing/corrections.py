@@ -11,6 +11,7 @@ from services.reporting.projections.log.corrections import (
 )
 from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.voting.outdated import outdated_results
+from thidua.audit._internal_errors import UNEXPECTED_ERRORS
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
 from thidua.contracts import units as u
@@ -110,11 +111,14 @@ def explain_superseded_events(facts: CycleEvents, chain: Explanation) -> None:
             following[item] = recorded.position
 
 
-def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explanation) -> None:
+def flag_outdated_results(
+    read: ReadSnapshot, facts: CycleEvents, chain: Explanation, *, is_log_sound: bool = True
+) -> None:
     """
     Mark the outdated results in an explanation.
 
-    For each one, also add the event that made it outdated.
+    For each one, also add the event that made it outdated. *is_log_sound* says that the log follows the rules,
+    so that a failure to rebuild its papers is this program's.
     """
     by_position = {recorded.position: recorded for recorded in facts.history}
     # The filed papers report what the conference decided, although no decision rests on them.
@@ -125,7 +129,9 @@ def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explana
     )
     try:
         results = outdated_results_and_papers(read, facts.cycle)
-    except (AttributeError, LookupError, TypeError, ValueError):
+    except UNEXPECTED_ERRORS:
+        if is_log_sound:
+            raise
         # The papers rely on entries that a dishonest operator may have left out of an auditor's archive.
         results = outdated_results(read, facts.cycle)
         chain.add_finding(

@@ -12,8 +12,8 @@ from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.features.documents.dossier import build_dossier, render_cluster_wide_drafts
 from services.reporting.projections.awards.award_queries import read_awards
+from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
-from services.tools.auditing.replaying import replay_read_models
 from thidua._language import both, concat
 from thidua.client.evidence import sha256_of
 from thidua.errors import RejectError
@@ -98,7 +98,7 @@ def write_dossiers(
         archive.files, origin, position, sandbox=origin.startswith("sandbox/")
     )
     folder, written = EvidenceFolder(evidence), []
-    with replay_read_models(archive.pages, position) as read:
+    with replay_masked(archive, position) as read:
         units = dict.fromkeys(row.unit for row in read_awards(read, cycle).rows)
         common = render_cluster_wide_drafts(read, boxes, cycle, footer, details) if units else []
         for unit in units:

@@ -12,7 +12,7 @@ from services.reporting.projections.log.timeline import timeline_entries_at_posi
 from services.reporting.projections.recording.records import Record, open_disputes
 from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.caveats import find_caveats
+from services.tools.auditing.caveats import REPLAY_STOPPED, applies_to_result, review_log
 from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.classing import explain_performance_classes
 from services.tools.auditing.conclusions import conclude_with_outcome, conclude_without_outcome
@@ -113,11 +113,13 @@ def explain(
     explain_versions(facts, chain, unit_code, award)
     explain_corrections(facts, chain, kind, unit_code, award)
     explain_superseded_events(facts, chain)
-    _annotate_entries(archive, chain, facts, until)
+    caveats = review_log(archive, chain, until, receipts)
+    is_sound = all(caveat.kind != REPLAY_STOPPED for caveat in caveats)
+    _annotate_entries(archive, chain, facts, until, is_log_sound=is_sound)
     _add_ties_to_conclusion(facts, chain, kind, unit_code)
     if chain.not_found is None:
         chain.names = collect_names(facts, about)
-    chain.caveats = find_caveats(archive, chain, until, receipts)
+    chain.caveats = [caveat for caveat in caveats if applies_to_result(caveat, chain)]
     return chain
 
 
@@ -171,14 +173,14 @@ def set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) -
 
 
 def _annotate_entries(
-    archive: HeldFolder, chain: Explanation, facts: CycleEvents, until: int
+    archive: HeldFolder, chain: Explanation, facts: CycleEvents, until: int, *, is_log_sound: bool
 ) -> None:
     """Add to each entry of an explanation its description, signer and Merkle inclusion proof, and verify its signature."""
     by_position = {recorded.position: recorded for recorded in facts.with_other_years()}
     keys = keys_of(archive.folder, archive.size)
     with replay_read_models(archive.pages, until) as read:
         read.papers = FiledPapers(BallotArchiveCache(lambda: archive.size, archive.entries))
-        flag_outdated_results(read, facts, chain)
+        flag_outdated_results(read, facts, chain, is_log_sound=is_log_sound)
         note_changed_names(read, facts, chain)
         for record in open_disputes(read, facts.cycle):
             chain.add_outdated_result(

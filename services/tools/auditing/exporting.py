@@ -1,36 +1,50 @@
-"""Export of a verified log for use in other tools: events, read models, a data dictionary and file checksums."""
+"""Export of a verified log for use in other tools: what is in force, events, read models, a dictionary and checksums."""
 
 from __future__ import annotations
 
 import hashlib
 import json
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from datetime import date
+from decimal import Decimal
 from importlib import import_module
 from importlib.util import find_spec
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.columns import canonical_json
-from services.reporting.open_data import data_dictionary, table_csv, tables_to_workbook
-from services.reporting.projections import ALL
-from services.tools.auditing.replaying import replay_read_models
+from services.reporting.columns import DESCRIPTION_KEY, canonical_json
+from services.reporting.current_tables import read_current_tables
+from services.reporting.open_data import (
+    CURRENT,
+    all_tables,
+    data_dictionary,
+    published_rows,
+    table_csv,
+    tables_to_workbook,
+)
+from services.reporting.projections.log.entries import last_arrival_time
+from services.tools.auditing.masking import replay_masked
 from thidua._language import both, concat
-from thidua.clock import format_ms, from_ms
-from thidua.deciding.log_index import recorded_event
-from thidua.errors import RejectError, StopError
+from thidua.clock import format_ms
+from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
 from thidua.signing.base64url import encode_base64url
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
-    from pathlib import Path
+    from collections.abc import Callable, Iterable, Iterator
+    from datetime import datetime
 
     from sqlalchemy import Table
 
     from services.reporting.rows import Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.withholding import TextMask
     from thidua.audit.verified_archive import HeldFolder
     from thidua.log.entry import Entry
+
+    _Tables = list[tuple[Table, list[Row]]]
 
 FORMATS: Final = ("jsonl", "csv", "xlsx", "parquet")
 DEFAULT_FORMATS: Final = ("jsonl", "csv", "xlsx")
@@ -38,6 +52,10 @@ EVENTS: Final = "events.jsonl"
 DICTIONARY: Final = "dictionary.csv"
 SUMS: Final = "SHA256SUMS"
 README: Final = "README.txt"
+WORKBOOK: Final = "tables.xlsx"
+_NO_ROWS: Final = both(
+    "không sự kiện nào đến vị trí này để lại dòng ở đây", "no event up to this position adds a row"
+)
 
 
 class FormatError(RejectError):
@@ -70,19 +88,6 @@ class EmptyLogError(RejectError):
         super().__init__(both("chưa có mục nào đến lúc đó", "no entry had arrived by then"))
 
 
-class EmptyReadModelError(StopError):
-    """An error raised instead of exporting a read model that is empty although the log has events that should fill it."""
-
-    def __init__(self, model: str, kinds: list[str]) -> None:
-        super().__init__(
-            concat(
-                f"{model}: ",
-                both("trống dù nhật ký có", "is empty though the log has"),
-                f" {', '.join(kinds)}",
-            )
-        )
-
-
 @dataclass(slots=True)
 class ExportResult:
     """The result of an export: the SHA-256 of each file by name, and the reason for each empty table."""
@@ -96,8 +101,8 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
     """
     Export the log's entries up to the given position, and the read models built from them, to an empty folder.
 
-    The output is deterministic. Raises :class:`FormatError`, :class:`EmptyLogError`,
-    :class:`FolderInUseError` or :class:`EmptyReadModelError`.
+    The output is deterministic, and has no withheld text. A failure leaves no file behind. Raises
+    :class:`FormatError`, :class:`EmptyLogError` or :class:`FolderInUseError`.
     """
     for file_format in formats:
         if file_format not in FORMATS or (
@@ -109,59 +114,78 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
     if to.exists() and any(to.iterdir()):
         raise FolderInUseError(to)
     exported = ExportResult(position)
-    kinds, last_ms = _write_events(archive, position, to, exported, write="jsonl" in formats)
-    with replay_read_models(archive.pages, position) as read:
-        tables = [(table, read.rows(table)) for model in ALL for table in model.tables]
-        _check_empty_tables(read, kinds, exported)
-    if "csv" in formats:
-        for table, rows in tables:
-            _write_file(to, f"csv/{table.name}.csv", table_csv(table, rows), exported)
-    if "xlsx" in formats:
-        _write_file(to, "tables.xlsx", tables_to_workbook(tables, from_ms(last_ms)), exported)
-    if "parquet" in formats:
-        for table, rows in tables:
-            _write_file(to, f"parquet/{table.name}.parquet", _to_parquet(table, rows), exported)
-    _write_file(to, DICTIONARY, data_dictionary(exported.empty), exported)
-    _write_file(to, README, _readme_text(archive, exported).encode(), exported)
-    sums = "".join(f"{value}  {name}\n" for name, value in sorted(exported.files.items()))
-    write_whole(to / SUMS, sums.encode())
+    with _filling(to) as folder, replay_masked(archive, position) as read:
+
+        def write(name: str, parts: Iterable[bytes]) -> None:
+            exported.files[name] = _write_file(folder / name, parts)
+
+        current = read_current_tables(read)
+        history = [(table, published_rows(read, table)) for _, table in all_tables()]
+        exported.empty = {table.name: _NO_ROWS for table, rows in history if not rows}
+        if "jsonl" in formats:
+            write(EVENTS, _event_lines(archive, position, read.mask))
+        for name, content in _table_files(current, history, formats, last_arrival_time(read)):
+            write(name, [content])
+        write(DICTIONARY, [data_dictionary(exported.empty, [table for table, _ in current])])
+        write(README, [_readme_text(archive, exported).encode()])
+        sums = (f"{value}  {name}\n".encode() for name, value in sorted(exported.files.items()))
+        _write_file(folder / SUMS, sums)
     return exported
 
 
-def _write_file(to: Path, name: str, data: bytes, exported: ExportResult) -> None:
-    write_whole(to / name, data)
-    exported.files[name] = hashlib.sha256(data).hexdigest()
+@contextmanager
+def _filling(to: Path) -> Iterator[Path]:
+    """Yield a folder whose content moves into *to* if the block succeeds. Otherwise remove all that was created."""
+    created = [folder for folder in (to, *to.parents) if not folder.exists()]
+    try:
+        to.mkdir(parents=True, exist_ok=True)
+        # It lies inside, because the folder may be a mount point, or the only one that the user can write.
+        with TemporaryDirectory(prefix="unfinished-", dir=to) as name:
+            yield Path(name)
+            for path in sorted(Path(name).iterdir()):
+                path.rename(to / path.name)
+    except BaseException:
+        for folder in created:
+            with suppress(OSError):
+                folder.rmdir()
+        raise
 
 
-def _write_events(
-    archive: HeldFolder, position: int, to: Path, exported: ExportResult, *, write: bool
-) -> tuple[set[str], int]:
-    """
-    Read the log entries and, if the argument *write* is true, export each as a line of JSON.
-
-    Return the types of the recorded events and the last arrival time in milliseconds.
-    """
-    kinds: set[str] = set()
-    last_ms = 0
+def _write_file(path: Path, parts: Iterable[bytes]) -> str:
+    """Write a file, and return its SHA-256."""
     digest = hashlib.sha256()
-    path = to / EVENTS
-    to.mkdir(parents=True, exist_ok=True)
-    temporary = path.with_name(f"{EVENTS}.tmp")
-    with temporary.open("wb") as file:
-        for at, raw in archive.entries(0, position):
-            entry = read_entry(at, raw)
-            last_ms = max(last_ms, entry.rx_ms)
-            if entry.is_recorded:
-                kinds.add(type(recorded_event(entry).data).TYPE)
-            line = canonical_json(_entry_to_json(entry)).encode() + b"\n"
-            digest.update(line)
-            file.write(line)
-    if write:
-        temporary.replace(path)
-        exported.files[EVENTS] = digest.hexdigest()
-    else:
-        temporary.unlink()
-    return kinds, last_ms
+    path.parent.mkdir(exist_ok=True)
+    with path.open("wb") as file:
+        for part in parts:
+            digest.update(part)
+            file.write(part)
+    return digest.hexdigest()
+
+
+def _table_files(
+    current: _Tables, history: _Tables, formats: list[str], created: datetime | None
+) -> Iterator[tuple[str, bytes]]:
+    """Yield the name and content of each file of tables."""
+    if "csv" in formats:
+        for folder, tables in ((CURRENT, current), ("csv", history)):
+            for table, rows in tables:
+                yield f"{folder}/{table.name}.csv", table_csv(table, rows)
+    if "xlsx" in formats:
+        yield f"{CURRENT}/{WORKBOOK}", tables_to_workbook(current, created)
+        yield WORKBOOK, tables_to_workbook(history, created)
+    if "parquet" in formats:
+        for table, rows in current:
+            yield f"{CURRENT}/{table.name}.parquet", _to_typed_parquet(table, rows)
+        for table, rows in history:
+            yield f"parquet/{table.name}.parquet", _to_parquet(table, rows)
+
+
+def _event_lines(archive: HeldFolder, position: int, mask: TextMask) -> Iterator[bytes]:
+    for at, raw in archive.entries(0, position):
+        record = _entry_to_json(read_entry(at, raw))
+        if mask:
+            record = _masked(record, mask)
+        yield canonical_json(record).encode() + b"\n"
 
 
 def _entry_to_json(entry: Entry) -> dict[str, Any]:
@@ -182,22 +206,21 @@ def _entry_to_json(entry: Entry) -> dict[str, Any]:
     return record
 
 
-def _check_empty_tables(read: ReadSnapshot, kinds: set[str], exported: ExportResult) -> None:
-    """Record why each empty table is empty; raise :class:`EmptyReadModelError` for a read model that should have rows."""
-    for model in ALL:
-        empty = [table.name for table in model.tables if not read.count(table)]
-        wanted = sorted(kind.TYPE for kind in model.populating_types if kind.TYPE in kinds)
-        if len(empty) == len(model.tables) and wanted:
-            raise EmptyReadModelError(model.name, wanted)
-        why = both(
-            "không sự kiện nào đến vị trí này để lại dòng ở đây",
-            "no event up to this position adds a row",
-        )
-        exported.empty |= dict.fromkeys(empty, why)
+def _masked(record: dict[str, Any], mask: TextMask) -> dict[str, Any]:
+    """Hide the withheld text of an entry's event and of its refusal, and mark the entry as the feed does."""
+    if "event" not in record:
+        return record
+    event, position = record["event"], record["position"]
+    masked = {**record, "event": mask.mask_payload(event, position)}
+    if "refused" in record:
+        unit = event["data"].get("unit")
+        masked["refused"] = mask.apply(record["refused"], event["subject"], unit, position)
+    if masked == record:
+        return record
+    return {**masked, "withheld": True}
 
 
 def _to_parquet(table: Table, rows: list[Row]) -> bytes:
-    arrow, parquet = import_module("pyarrow"), import_module("pyarrow.parquet")
     names = [column.name for column in table.columns]
     columns = {
         name: [
@@ -206,6 +229,29 @@ def _to_parquet(table: Table, rows: list[Row]) -> bytes:
         ]
         for name in names
     }
+    return _parquet_file(columns)
+
+
+def _to_typed_parquet(table: Table, rows: list[Row]) -> bytes:
+    """Return a table whose columns have the same types in every export, even without rows."""
+    arrow = import_module("pyarrow")
+    types: dict[str, tuple[Any, Callable[[Any], object]]] = {
+        "number": (arrow.int64(), int),
+        "points": (arrow.decimal128(21, 6), Decimal),
+        "day": (arrow.date32(), date.fromisoformat),
+        "flag": (arrow.bool_(), bool),
+    }
+    columns = {}
+    for column in table.columns:
+        kind, convert = types.get(column.info[DESCRIPTION_KEY].kind, (arrow.string(), str))
+        values = (row[column.name] for row in rows)
+        typed = [None if value is None else convert(value) for value in values]
+        columns[column.name] = arrow.array(typed, kind)
+    return _parquet_file(columns)
+
+
+def _parquet_file(columns: dict[str, Any]) -> bytes:
+    arrow, parquet = import_module("pyarrow"), import_module("pyarrow.parquet")
     out = arrow.BufferOutputStream()
     parquet.write_table(arrow.Table.from_pydict(columns), out)
     return bytes(out.getvalue())
@@ -217,9 +263,11 @@ def _readme_text(archive: HeldFolder, exported: ExportResult) -> str:
         f"Tính đến vị trí / as of position: {exported.position}\n"
         f"Mã xác nhận của sổ / checkpoint: {archive.checkpoint.short}\n\n"
         f"{archive.checkpoint.note}\n"
+        f"{CURRENT}/: số liệu hiện hành, dùng để cộng và vẽ biểu đồ / what is in force, for sums and charts\n"
+        "Các bảng khác có cả nội dung đã bị thay thế; không cộng trực tiếp. / The other tables also hold what was replaced; do not sum them.\n"
         f"{DICTIONARY}: nghĩa của từng cột / what every column means\n"
         f"{EVENTS}: mỗi dòng một mục của nhật ký / one log entry per line\n"
         f"{SUMS}: mã băm từng tệp / the hash of every file\n"
-        "Thời điểm là UTC trong CSV, giờ Việt Nam trong XLSX. / Times are UTC in CSV, Vietnam time in XLSX.\n"
+        "Ngày tính theo giờ Việt Nam. Thời điểm là UTC trong CSV, giờ Việt Nam trong XLSX. / Days are Vietnam's. Times are UTC in CSV, Vietnam time in XLSX.\n"
         "Chữ bắt đầu bằng = + - @ có thêm dấu ' trong CSV. / Text beginning with = + - @ is prefixed with ' in CSV.\n"
     )

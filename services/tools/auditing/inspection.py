@@ -13,10 +13,12 @@ from services.portal.features.documents.filed_papers import FiledPapers
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.withholding import TextMask
 from services.tools.auditing.blank_statements import StatementFinder
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import flag_outdated_results
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
+from services.tools.auditing.masking import read_mask
 from services.tools.auditing.names import collect_names
 from services.tools.auditing.overtaken import DecisionReview
 from services.tools.auditing.rebuilding import PaperFinder
@@ -65,12 +67,37 @@ class _LogInspection:
         footer = provenance_at_position(
             archive.files, origin, position, sandbox=origin.startswith("sandbox/")
         )
-        boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
-        with replay_read_models(archive.pages, position) as read:
+        rebuilt: list[RebuiltPaper | None] = [None] * len(papers)
+        pending = {index: one.content for index, one in enumerate(papers) if one.content}
+        for read in self._as_the_site_showed(position):
+            boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
             finder = PaperFinder(read, boxes, footer)
-            return [
-                paper.content and self._review(finder, paper.content, position) for paper in papers
-            ]
+            for index, content in list(pending.items()):
+                found = self._review(finder, content, position)
+                candidates = filter(None, (rebuilt[index], found))
+                rebuilt[index] = min(candidates, key=lambda one: len(one.differences), default=None)
+                if found is not None and not found.differences:
+                    del pending[index]
+            if not pending:
+                break
+        return rebuilt
+
+    def _as_the_site_showed(self, position: int) -> Iterator[ReadSnapshot]:
+        """
+        Yield the read models at *position* with each set of withheld texts that a genuine paper can have.
+
+        The site masks what is withheld when the paper is downloaded, which for an earlier date's paper is later.
+        """
+        with replay_read_models(self._archive.pages, position) as read:
+            then = read.mask = read_mask(self._archive, read)
+            yield read
+        tried = [then.entries]
+        for mask in (read_mask(self._archive, self._read), TextMask()):
+            if mask.entries not in tried:
+                tried.append(mask.entries)
+                with replay_read_models(self._archive.pages, position) as read:
+                    read.mask = mask
+                    yield read
 
     def _review(self, finder: PaperFinder, content: Content, position: int) -> RebuiltPaper | None:
         found = finder.find(content)

@@ -16,7 +16,7 @@ from services.portal.core.documents.word import to_word
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
 from services.reporting.projections.year.cycles import find_cycle
-from services.tools.auditing.replaying import replay_read_models
+from services.tools.auditing.masking import replay_masked
 from thidua._language import both, concat, join
 from thidua.errors import RejectError
 from thidua.words.codes import WORDS
@@ -71,7 +71,7 @@ def generate_minutes(
     archive: HeldFolder, cycle: str, ballot: str, position: int
 ) -> GeneratedMinutes:
     """Generate a ballot's counting minutes as of *position*; raise :class:`NoMinutesError` if it has no outcome."""
-    with replay_read_models(archive.pages, position) as read:
+    with replay_masked(archive, position) as read:
         boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
         cycle_exists = find_cycle(read, cycle) is not None
         minutes = build_counting_minutes(read, boxes, cycle, ballot) if cycle_exists else None

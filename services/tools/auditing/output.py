@@ -7,6 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import canonical_json
+from services.reporting.open_data import CURRENT
 from services.reporting.projections import ALL
 from services.tools.auditing.names import with_names
 from thidua._language import both, concat, in_language, join
@@ -267,6 +268,12 @@ def format_export(exported: ExportResult, to: Path) -> str:
     """Format the list of exported files and the reason for each empty table."""
     lines = [f"{value}  {name}" for name, value in sorted(exported.files.items())]
     lines += [concat(f"– {name}: ", why) for name, why in sorted(exported.empty.items())]
+    advice = []
+    if any(name.startswith(f"{CURRENT}/") for name in exported.files):
+        use = both(
+            "Để cộng và vẽ biểu đồ, dùng các bảng trong", "For sums and charts, use the tables in"
+        )
+        advice = [concat(use, f" {to / CURRENT}")]
     return join(
         "\n",
         [
@@ -280,6 +287,7 @@ def format_export(exported: ExportResult, to: Path) -> str:
                 ),
                 f" {to}",
             ),
+            *advice,
         ],
     )
 

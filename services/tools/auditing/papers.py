@@ -16,8 +16,8 @@ from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.portal.features.documents.files import render_files
 from services.reporting.projections.year.cycles import find_cycle
+from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
-from services.tools.auditing.replaying import replay_read_models
 from thidua._language import both, concat
 from thidua.errors import RejectError
 
@@ -108,7 +108,7 @@ def write_documents(
         archive.files, origin, position, sandbox=origin.startswith("sandbox/")
     )
     written = []
-    with replay_read_models(archive.pages, position) as read:
+    with replay_masked(archive, position) as read:
         if find_cycle(read, cycle):
             for file in render_files(read, boxes, cycle, footer, kind, details=details):
                 write_document(into / file.name, file.content)

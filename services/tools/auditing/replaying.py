@@ -18,7 +18,7 @@ from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.prints import FOLDER, PublishedPrints, read_prints
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
     from sqlalchemy import Table
 
@@ -65,13 +65,15 @@ class RowChange:
 
 
 @contextmanager
-def replay_read_models(pages: PageReader, position: int) -> Iterator[ReadSnapshot]:
+def replay_read_models(
+    pages: PageReader, position: int, projections: Iterable[Projection] = ALL
+) -> Iterator[ReadSnapshot]:
     """
     Replay the log up to the given position, and yield the resulting read models.
 
     The argument *pages* is a function that returns the log entries.
     """
-    engine = read_models_as_of(pages, position)
+    engine = read_models_as_of(pages, position, projections)
     try:
         with read_snapshot(engine) as read:
             yield read

@@ -21,6 +21,7 @@ from services.notifications.letters import Site
 from services.notifications.mailer import Mailer
 from services.notifications.outbox import Outbox
 from services.notifications.store import Store
+from tests.audit.commands import APP as AUDITING
 from tests.rules.troubled.record import CYCLE
 from tests.rules.troubled.statements import UnreadableError
 from tests.snapshots.texts import page_text, word_text
@@ -111,7 +112,7 @@ class Outlets(ExitStack):
         events = self._folder / "feed.json"
         events.write_text(json.dumps(self.feed()))
         form = self._folder / "form.xlsx"
-        _run_excel("template", kind, form, "--from", events, "--cycle", CYCLE)
+        _run(excel.app, "template", kind, form, "--from", events, "--cycle", CYCLE)
         return load_workbook(form)
 
     def events_in(self, workbook):
@@ -119,7 +120,7 @@ class Outlets(ExitStack):
         form = self._folder / "filled.xlsx"
         workbook.save(form)
         events = self._folder / "events.json"
-        _run_excel("check", form, "--events", events)
+        _run(excel.app, "check", form, "--events", events)
         found = json.loads(events.read_bytes())
         if isinstance(found, dict):
             return [found]
@@ -149,6 +150,14 @@ class Outlets(ExitStack):
             pass
         return [(mail.to.partition("@")[0].upper(), mail.body) for mail in sent]
 
+    def export(self):
+        """Run ``thidua export``, and return its folder."""
+        self._log.catch_up()
+        out = self._folder / "export"
+        words = ["export", self._source.archive.public, "--to", out, "--format", "csv"]
+        _run(AUDITING, *words, "--fingerprint", key_fingerprint(self._log.policy))
+        return out
+
     def audit_report(self):
         self._log.catch_up()
         fingerprint = key_fingerprint(self._log.policy)
@@ -164,7 +173,7 @@ def _successful(answer):
     return answer
 
 
-def _run_excel(*arguments):
-    result = CliRunner().invoke(excel.app, list(map(str, arguments)))
+def _run(app, *arguments):
+    result = CliRunner().invoke(app, list(map(str, arguments)))
     if result.exit_code:
-        raise UnreadableError(f"thidua excel {arguments[0]}: {result.exception} {result.output}")
+        raise UnreadableError(f"{arguments[0]}: {result.exception} {result.output}")

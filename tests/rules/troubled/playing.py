@@ -6,7 +6,7 @@ from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
-from tests.rules.troubled import api, forms, founding, pages, papers, stages, sums
+from tests.rules.troubled import api, exports, forms, founding, pages, papers, stages, sums
 from tests.rules.troubled.changes import change_registry, draw_changes, end_term
 from tests.rules.troubled.offered.inspection import play_and_inspect
 from tests.rules.troubled.offered.walk import OfferedYear
@@ -50,6 +50,8 @@ def _play(kind, seed, run):
         year = kind(seed, Path(folder))
         try:
             run(year)
+            year.outlets.as_of = None
+            year.check(exports.exported_sums)
         except StoryRefusedError as error:
             year.compare("refused", "story", str(error), "recorded")
         finally:

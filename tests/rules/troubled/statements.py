@@ -44,6 +44,7 @@ class Sum(StrEnum):
     REWARD = "a reward follows from the rules"
     VERDICT = "a verdict follows from the result and the target"
     SLIPS = "the slips are those of the listed voters"
+    EXPORT = "a sum over an exported table is the site's total"
 
 
 class UnreadableError(Exception):

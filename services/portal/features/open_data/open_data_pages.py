@@ -12,8 +12,6 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.reporting.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.log.search_index import search_entries
-from services.reporting.projections.log.search_queries import withheld_positions_in_index
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -72,11 +70,7 @@ def open_data_files(site: Site) -> APIRouter:
         wanted = require_found(_TABLES.get(name), name)
         with site.read_models.open_snapshot() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
-            rows, moment = read.rows(wanted), last_arrival_time(read)
-            if wanted is search_entries and read.mask and rows:
-                # The index also holds each text as separate words, which the mask does not recognise.
-                hidden = set(withheld_positions_in_index(read))
-                rows = [row for row in rows if row["position"] not in hidden]
+            rows, moment = open_data.published_rows(read, wanted), last_arrival_time(read)
         if kind == "csv":
             return _download_response(
                 open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv"

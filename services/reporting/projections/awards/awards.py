@@ -140,7 +140,7 @@ AWARDS.mirror(b.StateTitleProposed, state_titles)
 AWARDS.delete_when_withdrawn(b.AwardDecidedV2, awards)
 
 
-@AWARDS.on(b.ResultRechecked, fills=False)
+@AWARDS.on(b.ResultRechecked)
 def _on_result_rechecked(
     entry: ProjectedEntry, data: b.ResultRechecked, rows: BufferedRows
 ) -> None:

@@ -119,7 +119,7 @@ def _on_attendance_recorded(
         )
 
 
-@ATTENDANCE.on(b.ConferenceOpened, fills=False)
+@ATTENDANCE.on(b.ConferenceOpened)
 def _on_conference_opened(
     entry: ProjectedEntry, data: b.ConferenceOpened, rows: BufferedRows
 ) -> None:
@@ -132,7 +132,7 @@ def _on_conference_opened(
         _start_list(entry, data.conference, rows)
 
 
-@ATTENDANCE.on(b.ConferenceTakenOver, fills=False)
+@ATTENDANCE.on(b.ConferenceTakenOver)
 def _on_conference_taken_over(
     entry: ProjectedEntry, data: b.ConferenceTakenOver, rows: BufferedRows
 ) -> None:
@@ -152,12 +152,12 @@ def _keep_presiding_unit(entry: ProjectedEntry, conference: str, rows: BufferedR
             )
 
 
-@ATTENDANCE.on(b.BallotClosed, fills=False)
+@ATTENDANCE.on(b.BallotClosed)
 def _on_ballot_closed(entry: ProjectedEntry, data: b.BallotClosed, rows: BufferedRows) -> None:
     _keep_list_of(entry, data.ballot, rows)
 
 
-@ATTENDANCE.on(b.BallotVoided, fills=False)
+@ATTENDANCE.on(b.BallotVoided)
 def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: BufferedRows) -> None:
     _keep_list_of(entry, data.ballot, rows)
 

@@ -24,7 +24,7 @@ REDATING = Projection("redating", "Ngày hội nghị đã sửa", "Corrected da
 _ACTS: Final = (b.RankingApproved, b.ConferenceClosed)
 
 
-@REDATING.on(b.ConferenceOpened, fills=False)
+@REDATING.on(b.ConferenceOpened)
 def _on_opening_corrected(
     entry: ProjectedEntry, data: b.ConferenceOpened, rows: BufferedRows
 ) -> None:

@@ -100,7 +100,7 @@ def _on_invitation_revoked(
     rows.upsert(invitations, data.invitation, status="revoked")
 
 
-@INVITATIONS.on(u.KeyRegisteredV2, fills=False)
+@INVITATIONS.on(u.KeyRegisteredV2)
 def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: BufferedRows) -> None:
     for row in rows.where(invitations, new_kid=data.kid, status="pending"):
         # If another key took the requested id, the request can never be confirmed.
@@ -108,7 +108,7 @@ def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Bu
         rows.upsert(invitations, row["kid"], status=status)
 
 
-@INVITATIONS.on(u.KeyRevoked, fills=False)
+@INVITATIONS.on(u.KeyRevoked)
 def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: BufferedRows) -> None:
     issued = rows.where(invitations, authority=entry.subject, issued_with=data.kid, status="open")
     for row in issued:

@@ -103,7 +103,7 @@ def recorded_item_key(data: EventData) -> str:
     )
 
 
-@CORRECTIONS.on(*TRACKED, *Withdrawal.__subclasses__(), fills=False)
+@CORRECTIONS.on(*TRACKED, *Withdrawal.__subclasses__())
 def _on_correctable_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     item, reason = data, entry.correction
     action: Action = "published" if reason is None else "corrected"

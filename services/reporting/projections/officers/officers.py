@@ -91,7 +91,7 @@ def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRo
     )
 
 
-@OFFICERS.on(b.OfficerElectionRedated, fills=False)
+@OFFICERS.on(b.OfficerElectionRedated)
 def _on_election_redated(
     entry: ProjectedEntry, data: b.OfficerElectionRedated, rows: BufferedRows
 ) -> None:
@@ -100,7 +100,7 @@ def _on_election_redated(
         rows.put(officer_steps, **{**step, "on": data.elected_on.isoformat()})
 
 
-@OFFICERS.on(b.OutcomeDecided, fills=False)
+@OFFICERS.on(b.OutcomeDecided)
 def _on_count_retyped(entry: ProjectedEntry, data: b.OutcomeDecided, rows: BufferedRows) -> None:
     """Restate the winners' votes. A mistyped count gets a new outcome, but no second election."""
     for step in rows.where(officer_steps, elected_in=entry.subject, ballot=data.ballot):
@@ -135,7 +135,7 @@ def _on_term_ended(entry: ProjectedEntry, data: b.OfficerTermEnded, rows: Buffer
     )
 
 
-@OFFICERS.on(b.OfficerElectionAnnulled, fills=False)
+@OFFICERS.on(b.OfficerElectionAnnulled)
 def _on_election_annulled(
     entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: BufferedRows
 ) -> None:

@@ -41,7 +41,7 @@ class Term:
     until: int
 
 
-@PLEDGE_TERMS.on(p.PledgeDraftedV3, fills=False)
+@PLEDGE_TERMS.on(p.PledgeDraftedV3)
 def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV3, rows: BufferedRows) -> None:
     if data.until is None:
         rows.delete(terms, entry.subject, data.version)

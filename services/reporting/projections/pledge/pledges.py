@@ -157,7 +157,7 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV3, rows: Buf
         rows.put(pledges, cycle=entry.subject, state="drafted", version=data.version)
 
 
-@PLEDGES.on(p.PledgeDiscontinued, fills=False)
+@PLEDGES.on(p.PledgeDiscontinued)
 def _on_pledge_discontinued(
     entry: ProjectedEntry, data: p.PledgeDiscontinued, rows: BufferedRows
 ) -> None:

@@ -75,7 +75,7 @@ def _unit_of_key(rows: BufferedRows, authority: str, kid: str) -> str | None:
     return named[-1]["unit"] if named else None
 
 
-@OFFICES.on(*KEY_OFFICE_EVENTS, fills=False)
+@OFFICES.on(*KEY_OFFICE_EVENTS)
 def _on_key_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     unit_of = partial(_unit_of_key, rows, entry.subject)
     for kid, unit in key_office_changes(data, entry.source, entry.kid, unit_of).items():

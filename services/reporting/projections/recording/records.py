@@ -126,7 +126,7 @@ def _store_paper_record_details(
     )
 
 
-@RECORDS.on(*SUBMITTED_ONCE, fills=False)
+@RECORDS.on(*SUBMITTED_ONCE)
 def _on_submission(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     if entry.onbehalfof:
         rows.put(
@@ -144,7 +144,7 @@ def _on_submission_withdrawn(entry: ProjectedEntry, item: EventData, rows: Buffe
     rows.delete(recorded_items, entry.subject, recorded_item_key(item))
 
 
-@RECORDS.on(p.PledgeDraftedV3, fills=False)
+@RECORDS.on(p.PledgeDraftedV3)
 def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV3, rows: BufferedRows) -> None:
     if data.version <= 1:
         return

@@ -64,7 +64,7 @@ def _on_unit_named(
     rows.put(name_versions, **_identity(entry, data), clusters=[], names=names)
 
 
-@NAME_VERSIONS.on(u.RegulationIssuedV4, fills=False)
+@NAME_VERSIONS.on(u.RegulationIssuedV4)
 def _on_titles_named(entry: ProjectedEntry, data: u.RegulationIssuedV4, rows: BufferedRows) -> None:
     names = {title.code: [title.name_vi, title.name_en] for title in data.titles}
     rows.put(name_versions, **_identity(entry, data), clusters=list(data.clusters), names=names)
@@ -74,8 +74,8 @@ def _on_withdrawn(entry: ProjectedEntry, item: _Naming, rows: BufferedRows) -> N
     rows.put(name_versions, **_identity(entry, item), clusters=[], names={})
 
 
-NAME_VERSIONS.on(u.UnitRegisteredV2, fills=False)(_on_unit_named)
-NAME_VERSIONS.on(u.UnitRenamedV2, fills=False)(_on_unit_named)
+NAME_VERSIONS.on(u.UnitRegisteredV2)(_on_unit_named)
+NAME_VERSIONS.on(u.UnitRenamedV2)(_on_unit_named)
 NAME_VERSIONS.on_withdrawn(u.UnitRenamedV2)(_on_withdrawn)
 NAME_VERSIONS.on_withdrawn(u.RegulationIssuedV4)(_on_withdrawn)
 

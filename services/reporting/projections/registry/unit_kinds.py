@@ -40,7 +40,7 @@ UNIT_KINDS = Projection("unit-kinds", "Loại đơn vị", "Kinds of units", 2, 
 UNIT_KINDS.delete_when_withdrawn(u.UnitRenamedV2, unit_kinds)
 
 
-@UNIT_KINDS.on(u.UnitRegisteredV2, fills=False)
+@UNIT_KINDS.on(u.UnitRegisteredV2)
 def _on_unit_registered(
     entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: BufferedRows
 ) -> None:
@@ -55,7 +55,7 @@ def _on_unit_registered(
     _put_unit_kind(entry, data, rows)
 
 
-@UNIT_KINDS.on(u.UnitRenamedV2, fills=False)
+@UNIT_KINDS.on(u.UnitRenamedV2)
 def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: BufferedRows) -> None:
     if entry.correction is not None:
         rows.delete(unit_kinds, data.unit, format_log_time(data.valid_from))

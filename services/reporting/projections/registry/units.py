@@ -225,7 +225,7 @@ def _on_membership_ended(
         rows.put(memberships, **{**row, "last_day": format_log_time(data.last_day)})
 
 
-@UNITS.on(u.UnitReferenceEnded, fills=False)
+@UNITS.on(u.UnitReferenceEnded)
 def _on_unit_sharing_ended(
     entry: ProjectedEntry, data: u.UnitReferenceEnded, rows: BufferedRows
 ) -> None:

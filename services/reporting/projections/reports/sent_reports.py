@@ -88,7 +88,7 @@ def _on_report_submitted(
     )
 
 
-@SENT_REPORTS.on(u.ReportWithdrawn, fills=False)
+@SENT_REPORTS.on(u.ReportWithdrawn)
 def _on_report_withdrawn(
     entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows
 ) -> None:

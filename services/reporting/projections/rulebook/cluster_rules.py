@@ -56,14 +56,14 @@ CLUSTER_RULES = Projection(
 CLUSTER_RULES.copy(u.DeadlineExtended, extensions)
 
 
-@CLUSTER_RULES.on(u.ExtensionCancelled, fills=False)
+@CLUSTER_RULES.on(u.ExtensionCancelled)
 def _on_extension_cancelled(
     entry: ProjectedEntry, data: u.ExtensionCancelled, rows: BufferedRows
 ) -> None:
     rows.delete(extensions, entry.subject, data.deadline)
 
 
-@CLUSTER_RULES.on(u.RegulationIssuedV4, fills=False)
+@CLUSTER_RULES.on(u.RegulationIssuedV4)
 def _on_regulation_issued(
     entry: ProjectedEntry, data: u.RegulationIssuedV4, rows: BufferedRows
 ) -> None:

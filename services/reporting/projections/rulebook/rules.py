@@ -157,7 +157,7 @@ def _on_calendar_published(
     )
 
 
-@WORKED_DAYS.on(u.CalendarPublishedV2, fills=False)
+@WORKED_DAYS.on(u.CalendarPublishedV2)
 def _update_make_up_workdays(
     entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: BufferedRows
 ) -> None:
@@ -172,7 +172,7 @@ def _update_make_up_workdays(
         )
 
 
-@RULES.on(u.RegulationIssuedV4, fills=False)
+@RULES.on(u.RegulationIssuedV4)
 def _on_regulation_issued(
     entry: ProjectedEntry, data: u.RegulationIssuedV4, rows: BufferedRows
 ) -> None:

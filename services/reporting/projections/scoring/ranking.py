@@ -154,7 +154,7 @@ def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Buffer
         rows.put(rankings, **{**latest, "outdated_at": entry.position})
 
 
-@RANKING.on(u.RankingRechecked, fills=False)
+@RANKING.on(u.RankingRechecked)
 def _on_ranking_rechecked(
     entry: ProjectedEntry, data: u.RankingRechecked, rows: BufferedRows
 ) -> None:
@@ -173,7 +173,7 @@ def _latest_ranking_row(entry: ProjectedEntry, rows: BufferedRows) -> Row | None
     return max(published, key=lambda row: row["version"], default=None)
 
 
-@RANKING.on(*_DECISIONS, fills=False)
+@RANKING.on(*_DECISIONS)
 def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: BufferedRows) -> None:
     _store_change_reason(entry, rows, entry.correction or data.reason)
 

@@ -80,7 +80,7 @@ Reasons = dict[str, list[dict[str, Any]]]
 _FIELDS: Final = ("kind", "criterion", "points", "reason", "position")
 
 
-@RANKING_REASONS.on(u.RankingConsolidatedV3, fills=False)
+@RANKING_REASONS.on(u.RankingConsolidatedV3)
 def _on_ranking_consolidated(
     entry: ProjectedEntry, data: u.RankingConsolidatedV3, rows: BufferedRows
 ) -> None:

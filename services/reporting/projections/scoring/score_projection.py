@@ -96,7 +96,7 @@ def _on_evidence_stored(
     )
 
 
-@SCORES.on(u.EvidenceDeleted, fills=False)
+@SCORES.on(u.EvidenceDeleted)
 def _on_evidence_deleted(
     entry: ProjectedEntry, data: u.EvidenceDeleted, rows: BufferedRows
 ) -> None:
@@ -130,7 +130,7 @@ def _on_score_sheet_submitted(
     )
 
 
-@SCORES.on(u.RulebookAdoptedV5, fills=False)
+@SCORES.on(u.RulebookAdoptedV5)
 def _on_rulebook_adopted(
     entry: ProjectedEntry, data: u.RulebookAdoptedV5, rows: BufferedRows
 ) -> None:
@@ -380,7 +380,7 @@ def _apply_upheld_protests(entry: ProjectedEntry, rows: BufferedRows, unit: str,
         )
 
 
-@SCORES.on(u.RankingConsolidatedV3, fills=False)
+@SCORES.on(u.RankingConsolidatedV3)
 def _on_ranking_consolidated(
     entry: ProjectedEntry, _: u.RankingConsolidatedV3, rows: BufferedRows
 ) -> None:

@@ -234,19 +234,19 @@ def _on_credential_registered(
     )
 
 
-@SECRET_BALLOTS.on(b.BallotOpened, fills=False)
+@SECRET_BALLOTS.on(b.BallotOpened)
 def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: BufferedRows) -> None:
     if data.mode == "secret":
         rows.upsert(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
-@SECRET_BALLOTS.on(b.RollFrozen, fills=False)
+@SECRET_BALLOTS.on(b.RollFrozen)
 def _on_voter_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: BufferedRows) -> None:
     if _get_election(entry, data.ballot, rows):
         rows.upsert(elections, entry.subject, data.ballot, roll=list(data.roll))
 
 
-@SECRET_BALLOTS.on(b.BallotExtended, fills=False)
+@SECRET_BALLOTS.on(b.BallotExtended)
 def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: BufferedRows) -> None:
     if _get_election(entry, data.ballot, rows):
         rows.upsert(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
@@ -314,7 +314,7 @@ def _on_result_published(
     rows.upsert(elections, entry.subject, data.ballot, state="counted", sums=sums)
 
 
-@SECRET_BALLOTS.on(b.BallotVoided, fills=False)
+@SECRET_BALLOTS.on(b.BallotVoided)
 def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: BufferedRows) -> None:
     if _get_election(entry, data.ballot, rows):
         rows.upsert(elections, entry.subject, data.ballot, state="void", void_reason=data.reason)

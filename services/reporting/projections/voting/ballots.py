@@ -338,7 +338,7 @@ def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Buf
     rows.upsert(ballots, entry.subject, data.ballot, **decided, **_outcome_columns(data))
 
 
-@BALLOTS.on(b.ResultRechecked, fills=False)
+@BALLOTS.on(b.ResultRechecked)
 def _on_result_rechecked(
     entry: ProjectedEntry, data: b.ResultRechecked, rows: BufferedRows
 ) -> None:

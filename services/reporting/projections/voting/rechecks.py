@@ -109,7 +109,7 @@ def _note_entry(
         rows.upsert(first_entries, entry.subject, *key, document=document, position=entry.position)
 
 
-@RECHECKS.on(p.PledgeConcluded, fills=False)
+@RECHECKS.on(p.PledgeConcluded)
 def _on_pledge_concluded(
     entry: ProjectedEntry, data: p.PledgeConcluded, rows: BufferedRows
 ) -> None:
@@ -117,7 +117,7 @@ def _on_pledge_concluded(
         rows.put(concluding_answers, cycle=entry.subject, unit=unit, version=data.version)
 
 
-@RECHECKS.on(p.PledgeSigned, p.PledgeDeclined, fills=False)
+@RECHECKS.on(p.PledgeSigned, p.PledgeDeclined)
 def _on_pledge_answered(entry: ProjectedEntry, data: Any, rows: BufferedRows) -> None:
     if rows.get(concluding_answers, entry.subject, data.unit):
         rows.upsert(concluding_answers, entry.subject, data.unit, withdrawn_at=None)

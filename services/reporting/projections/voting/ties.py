@@ -44,7 +44,7 @@ TIES.copy(b.TieLeftOpen, ties)
 TIES.delete_when_withdrawn(b.BallotOpened, ties)
 
 
-@TIES.on(b.TieDecided, fills=False)
+@TIES.on(b.TieDecided)
 def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: BufferedRows) -> None:
     rows.upsert(
         ties,

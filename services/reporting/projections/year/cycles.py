@@ -266,7 +266,7 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Buf
     _record_step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": False})
 
 
-@CYCLES.on(p.PledgeDraftedV3, p.PledgeDiscontinued, fills=False)
+@CYCLES.on(p.PledgeDraftedV3, p.PledgeDiscontinued)
 def _on_pledge_drafted(entry: ProjectedEntry, _: EventData, rows: BufferedRows) -> None:
     """Handle a new draft of a pledge. If the previous draft was open for signing, clear its signatures and milestones."""
     for row in rows.where(steps, cycle=entry.subject, step="pledge"):
