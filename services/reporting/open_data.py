@@ -9,8 +9,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import DESCRIPTION_KEY, canonical_json
 from services.reporting.projections import ALL
-from services.reporting.projections.log.search_index import search_entries
-from services.reporting.projections.log.search_queries import withheld_positions_in_index
 from services.reporting.spreadsheets import Sheet, build_xlsx_workbook, csv_file
 from thidua.clock import LOCAL, parse_instant
 
@@ -21,7 +19,6 @@ if TYPE_CHECKING:
     from sqlalchemy import Table
 
     from services.reporting.rows import Row
-    from services.reporting.snapshot import ReadSnapshot
     from services.reporting.spreadsheets import Cell
 
 CURRENT: Final = "current"
@@ -34,16 +31,6 @@ def all_tables() -> Iterator[tuple[str, Table]]:
     for model in ALL:
         for table in model.tables:
             yield model.name, table
-
-
-def published_rows(read: ReadSnapshot, table: Table) -> list[Row]:
-    """Return the rows of a table without any withheld text."""
-    rows = read.rows(table)
-    if table is search_entries and read.mask and rows:
-        # The index also holds each text as separate words, which the mask does not recognise.
-        hidden = set(withheld_positions_in_index(read))
-        return [row for row in rows if row["position"] not in hidden]
-    return rows
 
 
 def table_csv(table: Table, rows: Iterable[Row]) -> bytes:

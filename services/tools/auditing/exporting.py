@@ -20,11 +20,11 @@ from services.reporting.open_data import (
     CURRENT,
     all_tables,
     data_dictionary,
-    published_rows,
     table_csv,
     tables_to_workbook,
 )
 from services.reporting.projections.log.entries import last_arrival_time
+from services.reporting.projections.log.search_queries import published_rows
 from services.tools.auditing.masking import replay_masked
 from thidua._language import both, concat
 from thidua.clock import format_ms

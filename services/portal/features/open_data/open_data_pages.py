@@ -12,6 +12,7 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.reporting.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
 from services.reporting.projections.log.entries import last_arrival_time
+from services.reporting.projections.log.search_queries import published_rows
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -70,7 +71,7 @@ def open_data_files(site: Site) -> APIRouter:
         wanted = require_found(_TABLES.get(name), name)
         with site.read_models.open_snapshot() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
-            rows, moment = open_data.published_rows(read, wanted), last_arrival_time(read)
+            rows, moment = published_rows(read, wanted), last_arrival_time(read)
         if kind == "csv":
             return _download_response(
                 open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv"

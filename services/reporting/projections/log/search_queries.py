@@ -139,6 +139,16 @@ def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[b
     return positions
 
 
+def published_rows(read: ReadSnapshot, table: Table) -> list[Row]:
+    """Return the rows of any table for a download, without any withheld text."""
+    rows = read.rows(table)
+    if table is search_entries and read.mask and rows:
+        # The index also holds each text as separate words, which the mask does not recognise.
+        hidden = set(withheld_positions_in_index(read))
+        return [row for row in rows if row["position"] not in hidden]
+    return rows
+
+
 def _with_tokens(
     phrase: SearchPhrase, names: Iterable[tuple[str, SearchPhrase]]
 ) -> list[SearchPhrase]:
