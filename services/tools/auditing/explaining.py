@@ -82,6 +82,7 @@ def explain(
     chain = Explanation(" ".join(words))
     facts = collect_cycle_events(archive.entries(0, until), words[1] if len(words) > 1 else "")
     has_year = facts.cycle.count("/") > 1 and bool(facts.of_year(facts.cycle).history)
+    is_known = has_year or ("/" not in facts.cycle and bool(facts.history))
     match words:
         case (
             ["award", _, _, _]
@@ -90,7 +91,7 @@ def explain(
             | ["pledge", _]
         ) if not has_year:
             name_the_years(archive.entries(0, until), chain, facts.cycle)
-        case ["unit", _, _] if not facts.history:
+        case ["unit", _, _] if not is_known:
             name_the_authorities(archive.entries(0, until), chain, facts.cycle)
         case ["award", _, unit, title]:
             explain_award(facts, chain, unit, title)
@@ -110,12 +111,14 @@ def explain(
     kind, _, *about = words
     unit_code = about[0] if about and kind != "ballot" else None
     award = about[1] if kind == "award" else None
-    explain_versions(facts, chain, unit_code, award)
-    explain_corrections(facts, chain, kind, unit_code, award)
-    explain_superseded_events(facts, chain)
     caveats = review_log(archive, chain, until, receipts)
-    is_sound = all(caveat.kind != REPLAY_STOPPED for caveat in caveats)
-    _annotate_entries(archive, chain, facts, until, is_log_sound=is_sound)
+    # The read models' queries expect a well-formed subject, and a typed one can be anything.
+    if is_known:
+        explain_versions(facts, chain, unit_code, award)
+        explain_corrections(facts, chain, kind, unit_code, award)
+        explain_superseded_events(facts, chain)
+        is_sound = all(caveat.kind != REPLAY_STOPPED for caveat in caveats)
+        _annotate_entries(archive, chain, facts, until, is_log_sound=is_sound)
     _add_ties_to_conclusion(facts, chain, kind, unit_code)
     if chain.not_found is None:
         chain.names = collect_names(facts, about)
