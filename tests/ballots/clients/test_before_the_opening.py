@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import shutil
 from contextlib import chdir
+from itertools import count
+from types import SimpleNamespace
 from typing import TYPE_CHECKING
 
 import pytest
@@ -106,6 +108,9 @@ def test_a_trustee_with_patience_goes_on_by_itself_when_the_others_have_spoken(
         done(person.secretly("trustee", "init", CYCLE, BALLOT, *office))
     with pytest.MonkeyPatch.context() as here:
         here.setattr(trustee, "PAUSE", 0.01)
+        # Each look at the clock takes a second, however slowly the machine reads the log.
+        clock = SimpleNamespace(monotonic=count().__next__, sleep=lambda _: None)
+        here.setattr(trustee, "time", clock)
         told = drafted.people["SOC"].secretly(
             "trustee", "init", CYCLE, BALLOT, "--patience", "3", "--json"
         )
