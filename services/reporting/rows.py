@@ -145,7 +145,7 @@ class _TableCache:
         self.cache: dict[Key, Row | None] = {}
         self.pending: dict[Key, Row | None] = {}
         self.is_fully_loaded = False
-        self._indexes: dict[str, defaultdict[object, set[Key]]] = {}
+        self._indexes: dict[tuple[str, ...], defaultdict[object, set[Key]]] = {}
         self.writer: TableWriter | None = None
         self._may_load = not self.appended
 
@@ -157,20 +157,21 @@ class _TableCache:
     def _remember(self, key: Key, row: Row | None) -> None:
         self.cache[key] = row
         if row is not None:
-            for name, index in self._indexes.items():
-                index[row[name]].add(key)
+            for names, index in self._indexes.items():
+                index[itemgetter(*names)(row)].add(key)
 
     def cached_candidates(self, equals: Mapping[str, object]) -> list[Row | None]:
         """Return the cached rows that may match. An index keeps a row under its former values too."""
-        name = next((name for name, value in equals.items() if isinstance(value, str)), None)
-        if name is None:
+        names = tuple(sorted(name for name, value in equals.items() if isinstance(value, str)))
+        if not names:
             return list(self.cache.values())
-        if name not in self._indexes:
-            index = self._indexes[name] = defaultdict(set)
+        values_of = itemgetter(*names)
+        if names not in self._indexes:
+            index = self._indexes[names] = defaultdict(set)
             for key, row in self.cache.items():
                 if row is not None:
-                    index[row[name]].add(key)
-        return [self.cache[key] for key in self._indexes[name].get(equals[name], ())]
+                    index[values_of(row)].add(key)
+        return [self.cache[key] for key in self._indexes[names].get(values_of(equals), ())]
 
     def load(self, connection: Connection, key: Key) -> Row | None:
         if self.load_all(connection):
