@@ -73,6 +73,7 @@ from services.portal.features.voting import routes as voting
 from services.portal.features.workspace import routes as workspace
 from services.portal.features.year import routes as year
 from services.reporting.settings import image_type
+from thidua.service.garbage_collection import collect_after_large_work
 
 if TYPE_CHECKING:
     from fastapi import FastAPI
@@ -204,6 +205,7 @@ def add_site(
     gate = PortalAccessCallbacks(read_models, renderer, app.state.ledger)
     app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
     app.add_middleware(_SecurityHeaders)
+    app.add_middleware(_GarbageCollection)
 
 
 def _add_live_parts(app: FastAPI, site: Site) -> None:
@@ -254,6 +256,17 @@ def _add_desk(app: FastAPI, site: Site) -> None:
                 build(site.read_models, site.renderer, site.live),
                 dependencies=[Depends(capture_held_keys)],
             )
+
+
+class _GarbageCollection:
+    """Middleware that frees a large request's memory once its response is sent."""
+
+    def __init__(self, app: ASGIApp) -> None:
+        self._app = app
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        await self._app(scope, receive, send)
+        collect_after_large_work()
 
 
 class _SecurityHeaders:

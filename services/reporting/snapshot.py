@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from functools import lru_cache
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, cast
@@ -80,6 +80,11 @@ class ReadSnapshot:
         self._columns = generation.columns
         self._cache: dict[tuple[object, ...], list[Row]] = {}
         self._shared: dict[object, object] = {}
+
+    def close(self) -> None:
+        """Free the cached rows now. What is memoised refers back to the snapshot, and such cycles are seldom collected."""
+        self._cache.clear()
+        self._shared.clear()
 
     def table(self, table: Table) -> Table:
         """Return the copy of *table* that this snapshot reads from, for use in custom SQL statements."""
@@ -273,4 +278,5 @@ def read_snapshot(engine: Engine) -> Iterator[ReadSnapshot]:
         generation = live_generation(connection)
         if generation is None:
             raise NoReadModelsError
-        yield ReadSnapshot(connection, generation)
+        with closing(ReadSnapshot(connection, generation)) as read:
+            yield read

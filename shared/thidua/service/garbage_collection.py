@@ -19,3 +19,14 @@ def collect_seldom() -> None:
     """
     gc.freeze()
     gc.set_threshold(YOUNG, 20, 20)
+
+
+def collect_after_large_work() -> None:
+    """
+    Free the cycles that survived a collection because the work that has now ended still used them.
+
+    A rendered template is such a cycle, and holds all that its page showed. Otherwise twenty collections' worth
+    would pile up. Work that was too small to cause a collection costs nothing here.
+    """
+    if gc.get_count()[1]:
+        gc.collect(1)
