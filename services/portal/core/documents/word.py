@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import io
 import re
+from copy import deepcopy
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from docx import Document
 from docx.enum.table import WD_TABLE_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH, WD_LINE_SPACING
+from docx.oxml.ns import qn
 from docx.shared import Length, Mm, Pt, RGBColor
 from docx.text.paragraph import Paragraph
 
@@ -184,16 +186,11 @@ class _WordWriter:
             _add_formatted_text(cell.paragraphs[0], column.heading, size=12, bold=True)
             cell.paragraphs[0].paragraph_format.keep_with_next = True
         _set_last_row_property(grid, "w:tblHeader")
-        for number, row in enumerate(table.rows or [("…",) * len(widths)], 1):
-            is_total = table.has_total and number == len(table.rows)
-            added = grid.add_row()
-            cells, added.height = added.cells, Mm(table.row_height) or None
-            _set_last_row_property(grid, "w:cantSplit")
-            for cell, column, text in zip(cells, table.columns, row, strict=True):
-                _add_formatted_text(cell.paragraphs[0], text, size=12, bold=is_total)
-                if not column.figures:
-                    cell.paragraphs[0].alignment = _LEFT
-        _set_column_widths(grid, widths)
+        rows = table.rows or [("…",) * len(widths)]
+        has_total = table.has_total and bool(table.rows)
+        _add_rows(grid, table, rows[: len(rows) - has_total], bold=False)
+        if has_total:
+            _add_rows(grid, table, rows[-1:], bold=True)
         self._add_spacer_paragraph()
         if table.has_total:
             # A total stays with a row above it, and with the text that is signed below it.
@@ -262,6 +259,22 @@ class _WordWriter:
                 _add_formatted_text(mark, footing.sandbox_warning, size=10, bold=True, red=True)
         if (image := footing.qr_image()) is not None:
             section.first_page_footer.paragraphs[0].add_run().add_picture(image, _QR_SIDE)
+
+
+def _add_rows(grid: Any, table: a.Table, rows: Sequence[Sequence[str]], *, bold: bool) -> None:
+    """Add *rows* as copies of one blank row, because formatting each cell would take ten times as long."""
+    blank = grid.add_row()
+    blank.height = Mm(table.row_height) or None
+    _set_last_row_property(grid, "w:cantSplit")
+    for cell, column in zip(blank.cells, table.columns, strict=True):
+        _add_formatted_text(cell.paragraphs[0], "", size=12, bold=bold, left=not column.figures)
+    for texts in rows:
+        row = deepcopy(blank._tr)
+        for run, text in zip([*row.iter(qn("w:r"))], texts, strict=True):
+            if text:
+                run.text = xml_safe(text)
+        blank._tr.addprevious(row)
+    blank._tr.getparent().remove(blank._tr)
 
 
 def _name_in_capitals(name: str) -> str:

@@ -90,6 +90,7 @@ class _SheetWriter:
         self.has_table = table is not None
         self._widths = tuple(item.width for item in table.columns) if table else _LETTERHEAD_WIDTHS
         self._book, self._mark = book, mark
+        self._formats: dict[object, Any] = {}
         self._row, self._estimate_text_height, self._heading = 0, 0.0, 0
         self._sheet = book.add_worksheet(name)
         for index, width in enumerate(self._widths):
@@ -297,7 +298,10 @@ class _SheetWriter:
             "text_wrap": True,
             "valign": "top",
         }
-        return self._book.add_format({**usual, **cell_format})
+        key = tuple(cell_format.items())
+        if key not in self._formats:
+            self._formats[key] = self._book.add_format({**usual, **cell_format})
+        return self._formats[key]
 
 
 def _signature_lines(signature: a.Signature, role_lines: int) -> list[tuple[str, dict[str, Any]]]:

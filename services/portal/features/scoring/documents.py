@@ -158,7 +158,8 @@ def _describe_criterion(data: DocumentData, criterion: CriterionV3) -> str:
 
 def _score_scaling_note(data: DocumentData, table: ScoringTableV5, unit: str) -> list[Paragraph]:
     """Return a note on how the unit's total is scaled when some scoring criteria do not apply to it."""
-    exempt = ", ".join(code for code in table.lines if code not in table.criteria_for_unit(unit))
+    applying = table.criteria_for_unit(unit)
+    exempt = ", ".join(code for code in table.lines if code not in applying)
     own, total = (
         data.formatter.points(str(each))
         for each in (table.maximum_points_for_unit(unit), table.total)
