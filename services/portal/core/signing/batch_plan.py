@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 _ID_PREFIX: Final = "b."
 _ID_DIGEST_LENGTH: Final = 22
-_MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 1000
+MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 1000
 """The size of a payload that still fits in a token after encoding and signing."""
 
 
@@ -156,10 +156,10 @@ class EventBatchPlan:
             **envelope,
         }
         payload = json.dumps(complete, ensure_ascii=False, separators=(",", ":")).encode()
-        if len(payload) > _MAX_PAYLOAD_BYTES:
+        if len(payload) > MAX_PAYLOAD_BYTES:
             sizes = {
-                "given": Shape.MORE_BYTES_THAN(_MAX_PAYLOAD_BYTES),
-                "expected": Shape.BYTES_OR_FEWER(_MAX_PAYLOAD_BYTES),
+                "given": Shape.BYTES(len(payload)),
+                "expected": Shape.BYTES_OR_FEWER(MAX_PAYLOAD_BYTES),
             }
             return Refused(Code.TOO_LARGE, sizes)
         try:

@@ -565,4 +565,11 @@ class Planner:
         if refused.code is Code.EVIDENCE_MISSING:
             # The points are right, and what is missing goes into the criterion's note or file.
             cells = [cell for cell in cells if cell.is_prose or cell.kind == "file"] or cells
+        if refused.code is Code.TOO_LARGE:
+            cells = sorted(cells, key=lambda cell: -len(cell.text))[:1]
+            remedy = year.t(
+                "Hãy rút ngắn ô này và các ô dài khác, hoặc đưa nội dung vào tệp đính kèm.",
+                "Shorten this cell and other long ones, or attach the text as a file.",
+            )
+            return year.add_error(cells, f"{words['detail']} {remedy}", refusal=refused.code)
         return year.add_error(cells, words["detail"], name, refused.code)

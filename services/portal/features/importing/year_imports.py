@@ -36,6 +36,7 @@ from services.portal.features.importing.target_scopes import EVERY_UNIT, UNIT
 from services.portal.features.pledge.text_cells import IMPORTED_TARGETS
 from services.portal.features.rulebook.item_cells import ITEMS, item_fields
 from services.portal.features.rulebook.rulebook_cells import IMPORTED_TABLE
+from services.portal.features.rulebook.table_size import TableSize
 from services.portal.features.scoring.score_column import AGREED, OWN
 from services.portal.features.workspace.routes import plan_draft
 from services.units import queries as units
@@ -62,6 +63,13 @@ _COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")
 """The fields of a criterion that no office table holds, and that an unchanged criterion therefore keeps."""
 _INTO_DRAFT: Final = Word("Đưa vào bảng của năm", "Fill in the year's table")
 _NOTHING: Final = Preview((), (), (), {})
+_NOTABLE_PERCENT: Final = 50
+"""The share of its room from which a table's guidance can be left out."""
+_WITHOUT_GUIDANCE: Final = {"bo": Word("Bỏ hướng dẫn chấm", "Leave the guidance out")}
+_GUIDANCE_CHOICES: Final = {
+    "giu": Word("Giữ hướng dẫn chấm", "Keep the guidance"),
+    **_WITHOUT_GUIDANCE,
+}
 _WHICH_TABLE: Final = {
     "nam": Word("Giữ bảng của năm", "Keep the year's table"),
     "tep": Word("Thay bằng bảng trong tệp", "Replace it with the file's"),
@@ -139,7 +147,7 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | N
         if any((x or 0) % values["step"] for item in items for x in (item.points, item.maximum)):
             values["step"] = _FINEST_STEP
     try:
-        return ScoringTableV5.model_validate_json(to_json(values, exclude_none=True))
+        table = ScoringTableV5.model_validate_json(to_json(values, exclude_none=True))
     except ValidationError as error:
         if not source.account.doubts:
             fault = error.errors()[0]
@@ -155,6 +163,30 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | N
                 )
             source.account.ask(problem)
         return None
+    return _fitted(table, source.account)
+
+
+def _size(table: ScoringTableV5) -> TableSize:
+    return TableSize.of(table.model_dump(mode="json", exclude_none=True, exclude_unset=True))
+
+
+def _fitted(table: ScoringTableV5, account: Account) -> ScoringTableV5:
+    """Return the table, without its guidance if the user chooses that. One that the log cannot take is in doubt."""
+    size = _size(table)
+    if size.percent < _NOTABLE_PERCENT:
+        return table
+    guidance = {"criteria": {"__all__": {"guidance"}}}
+    text = table.model_dump_json(exclude=guidance, exclude_none=True, exclude_unset=True)
+    bare = ScoringTableV5.model_validate_json(text)
+    if not _size(bare).fits:
+        account.ask(Problem(*_size(bare).excess[:2]))
+    elif not size.fits:
+        if account.ask(Problem(*size.excess[:2]), _WITHOUT_GUIDANCE, guess=""):
+            return bare
+    elif size.longest_guidance:
+        choice = account.assume(Problem(*size.usage[:2]), _GUIDANCE_CHOICES, "giu")
+        return bare if choice in _WITHOUT_GUIDANCE else table
+    return table
 
 
 def _with_known_codes(
@@ -252,6 +284,10 @@ def _table_figures(year: YearEditor, table: ScoringTableV5) -> list[tuple[Word, 
         figures.append(
             (Word("Điểm thưởng tối đa", "Bonus at most"), _points(year, table.bonus_cap))
         )
+    size = _size(table)
+    figures.append((Word("Dung lượng đã dùng", "Room used"), f"{size.percent}%"))
+    if size.longest_guidance:
+        figures.append((Word("Hướng dẫn dài nhất", "Longest guidance"), size.longest_guidance))
     return figures
 
 
@@ -492,7 +528,7 @@ def _ranks_with(
     for key, *text in changes:
         draft.pop(key, None)
         draft |= {key: Change(text[0])} if text else {}
-    after = YearEditor(year.request, year.live, year.cycle, draft)
+    after = YearEditor(year.request, year.live, year.cycle, draft, page=None)
     plan_draft(after)
     standings = units.standings(after.ledger.units, year.cycle, year.request.now)
     rows = standings.ranking.rows if standings else ()

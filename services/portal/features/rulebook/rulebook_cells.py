@@ -21,8 +21,10 @@ from services.portal.features.rulebook.further_rules import (
     with_share,
 )
 from services.portal.features.rulebook.item_cells import ItemCells
+from services.portal.features.rulebook.table_size import TableSize
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, ScoringTableV5
+from thidua.refusals import Code
 from thidua.words._plurals import format_count
 from thidua.words.codes import Word
 
@@ -336,6 +338,7 @@ class RulebookCells:
             basis.day.value,
             document if is_source and len(document or "") in ANSWER_LENGTH else None,
             required_cells=[basis.day, *([] if document else [basis.document])],
+            refusal_advice=(Code.TOO_LARGE, TableSize.of(scoring).excess),
         )
 
     def _voting(self, settings: Settings) -> dict[str, Any]:
