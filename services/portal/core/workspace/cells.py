@@ -105,7 +105,6 @@ class Cell:
     """The unit of a measured ``number``. Such a figure can be negative, and can be typed with its unit."""
     comparison: str = ""
     """The sign of a recorded ``share``, which applies to any text that is a bare fraction."""
-    is_wide_only: bool = False
     is_copy: bool = False
     """Whether it takes the value of another cell, its source, while it is blank. The other fields are for copies."""
     source_label: str = ""
@@ -167,6 +166,15 @@ class Row(NamedTuple):
     skips_fill_down: bool = False
 
 
+class Page(NamedTuple):
+    """Some of the units of a wide table, which are shown together."""
+
+    name: str
+    label: str
+    units: Sequence[str]
+    is_current: bool
+
+
 class Table(NamedTuple):
     """
     A table of a tab. One without ``headings`` is a list of labelled fields.
@@ -184,6 +192,7 @@ class Table(NamedTuple):
     download: str = ""
     """The name of its download. A new table needs one, because the others are numbered in their order."""
     is_folded: bool = False
+    pages: Sequence[Page] = ()
 
     def card_labels(self) -> list[str]:
         """Return each column's heading if a phone shows the rows as cards, or else nothing. The score grid has its own layout."""

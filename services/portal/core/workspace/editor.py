@@ -60,6 +60,7 @@ SUGGESTION_PREFIX: Final = "goi-y/"
 """Begins the key under which an import suggests a cell's value. Unlike an edit, it gives way to what is recorded meanwhile."""
 TYPING_ERROR_KEY: Final = "ky/go-nham"
 """The key of the statement that the draft corrects a typing error."""
+PAGE_PARAMETER, EVERY_PAGE = "trang", "tat-ca"
 ANSWER_LENGTH: Final = range(5, 301)
 AUTHORITY: Final = "@authority"
 OFFICER: Final = "@officer"
@@ -102,10 +103,17 @@ class YearEditor:
         cycle: str,
         draft: Draft,
         unit: str | None = None,
+        page: str | None = EVERY_PAGE,
     ) -> None:
         self.cycle: Final = cycle
         self.unit: Final = unit
         """The unit that the user chose to see alone."""
+        self.page: Final = page
+        """The page of units that the score grid shows, or ``None`` if the grid is not shown."""
+        self.edited_keys = frozenset(draft)
+        """The draft's keys. An editor of the recorded values has them too, so that it declares the same units' cells."""
+        self.is_affected = False
+        """Whether the earlier tabs have planned an event on which any unit's cells may depend."""
         self.today = local_day(request.now)
         self.is_typing_error = False
         """Whether the draft is planned as one, so that no vote is annulled."""
@@ -125,8 +133,11 @@ class YearEditor:
         )
 
     def create_unedited(self) -> YearEditor:
-        """Return an editor of the recorded values alone. Its cells must be declared before this editor's."""
-        self._state.unedited = YearEditor(self.request, self.live, self.cycle, {}, self.unit)
+        """Return an editor of the recorded values alone. A tab's cells must be declared there first."""
+        self._state.unedited = YearEditor(
+            self.request, self.live, self.cycle, {}, self.unit, self.page
+        )
+        self.unedited.edited_keys = self.edited_keys
         self.unedited._state.recorded = self.recorded
         self.unedited.is_typing_error = self.is_typing_error
         return self.unedited

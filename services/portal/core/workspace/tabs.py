@@ -10,6 +10,7 @@ from services.portal.core.workspace.assumed_dates import require_late_dates
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.date_order import check_dates
 from services.portal.core.workspace.planner import Planner
+from thidua.contracts import service_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -96,30 +97,31 @@ def plan_year(
     planner = planner or Planner(year)
     is_set_up = year.frame.opened and year.regulation is not None
     if shown is not None and not year.draft and (is_set_up or not year.is_authority):
-        return PlannedYear(year, planner, [*_parts(year, [x for x in tabs if x.slug == shown])])
+        parts = [(shown, part) for tab in tabs if tab.slug == shown for part in _parts(year, tab)]
+        year.is_declaring = False
+        return PlannedYear(year, planner, parts)
     unedited = year.create_unedited()
-    recorded = {
-        (slug, part.name): unedited.compute_facts(part.facts)
-        for slug, part in _parts(unedited, tabs)
-    }
-    parts = []
-    for slug, part in _parts(year, tabs):
-        planner.plan(recorded.get((slug, part.name), []), year.compute_facts(part.facts))
-        parts.append((slug, part))
+    parts, first = [], len(planner.batch.events)
+    for tab in tabs:
+        services = {service_of(event.envelope["type"]) for event in planner.batch.events[first:]}
+        year.is_affected = unedited.is_affected = bool(services - {"pledges"})
+        recorded = {part.name: unedited.compute_facts(part.facts) for part in _parts(unedited, tab)}
+        for part in _parts(year, tab):
+            planner.plan(recorded.get(part.name, []), year.compute_facts(part.facts))
+            parts.append((tab.slug, part))
+    year.is_declaring = unedited.is_declaring = False
     planner.check_unplanned_edits()
     check_dates(year, planner.waiting_dates)
     require_late_dates(year, (cell for cell, _ in planner.assumptions))
     return PlannedYear(year, planner, parts)
 
 
-def _parts(year: YearEditor, tabs: Sequence[Tab]) -> Iterator[tuple[str, Part]]:
-    for tab in tabs:
-        year.tab = tab.slug
-        for part in tab.parts(year):
-            if part.terms is not None:
-                year.formatter.terms = part.terms
-            yield tab.slug, part
-    year.is_declaring = False
+def _parts(year: YearEditor, tab: Tab) -> Iterator[Part]:
+    year.tab = tab.slug
+    for part in tab.parts(year):
+        if part.terms is not None:
+            year.formatter.terms = part.terms
+        yield part
 
 
 def _values_set_apart(year: YearEditor, slug: str, tables: Sequence[Table]) -> Iterator[Table]:

@@ -39,7 +39,7 @@ class HandOverPlan:
         self.chair = typed.get(seat_key(0)) or self.hand_over.chair
         self.own_kid = request.ledger.signing_kid
         draft = self._set_up().draft({key: text for key, text in typed.items() if "/" in key})
-        self.year = load_year_editor(request, live, cycle, draft)
+        self.year = load_year_editor(request, live, cycle, draft, page=None)
         self._declare_cells()
         self.planner = plan_draft(self.year).planner
         self.batch = self.planner.batch

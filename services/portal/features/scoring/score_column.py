@@ -17,7 +17,7 @@ from thidua.deciding._points import is_measured
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
     from decimal import Decimal
 
     from services.portal.core.workspace.editor import YearEditor
@@ -71,8 +71,14 @@ class _Evidence:
 
 
 def _label(year: YearEditor, unit: str, row: str, what: str) -> str:
+    return _labeller(year, unit, what)(row)
+
+
+def _labeller(year: YearEditor, unit: str, what: str) -> Callable[[str], str]:
+    """Return a function that labels the cells of one column by their rows, without translating for each."""
     words = {OWN: year.t("tự chấm", "self-score"), AGREED: year.t("Cụm chấm", "agreed score")}
-    return f"{year.formatter.name(unit)}, {row}: {words.get(what, what)}"
+    name, word = year.formatter.name(unit), words.get(what, what)
+    return lambda row: f"{name}, {row}: {word}"
 
 
 def _prescribed_points(
@@ -124,6 +130,7 @@ class Sheet:
         self.cells: dict[str, Cell] = {}
         self.notes: dict[str, Cell] = {}
         self.evidence: dict[str, _Evidence] = {}
+        label_of = _labeller(year, unit, OWN)
         for code, line in self._lines.items():
             if line.ladder is not None:
                 continue
@@ -131,7 +138,7 @@ class Sheet:
             self.cells[code] = year.cell(
                 f"{OWN}/{unit}/{code}",
                 "number",
-                _label(year, unit, code, OWN),
+                label_of(code),
                 mark and (mark.value if is_measured(line) else mark.points),
                 lock,
                 recorded_item=old,
@@ -276,6 +283,7 @@ class AgreedScores:
         self.cells: dict[str, Cell] = {}
         self._corrections: dict[str, dict[str, Decimal | None]] = {}
         self._corrected = {}
+        label_of = _labeller(year, unit, AGREED)
         for code, line in self._lines.items():
             if line.ladder is not None:
                 continue
@@ -285,7 +293,7 @@ class AgreedScores:
             self.cells[code] = cell = year.cell(
                 f"{AGREED}/{unit}/{code}",
                 "number",
-                _label(year, unit, code, AGREED),
+                label_of(code),
                 score and (score.value if is_measured(line) else score.points),
                 lock or (decided if ground in _LATER_DECISIONS else ""),
                 recorded_item=old,

@@ -25,6 +25,7 @@ from services.portal.features.scoring.score_column import (
     AdjustmentRow,
     ScoreColumn,
 )
+from services.portal.features.scoring.unit_pages import shown_units, unit_pages
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.scoring.self_scores import SelfScore, self_score
@@ -102,11 +103,11 @@ def score_grid(
     columns: list[ScoreColumn],
 ) -> Table:
     """Return the grid: two columns for each unit, or one unit's columns with its notes. A phone shows only the first unit."""
-    t, name, everyone = year.t, year.formatter.name, _points_by_unit(year, columns)
-    shown = [one for one in everyone if one.column.unit == year.unit] or everyone
+    t, name, codes_shown = year.t, year.formatter.name, shown_units(year)
+    shown = _points_by_unit(year, [column for column in columns if column.unit in codes_shown])
     choice = unit_choice(year, columns)
     # Without the units' own columns, a range of agreed scores can be pasted as it is.
-    is_single, first = shown is not everyone, int(choice == AGREED)
+    is_single, first = year.unit in codes_shown, int(choice == AGREED)
 
     end = 3 if is_single else 2
     protests = _protest_buttons(year)
@@ -119,8 +120,8 @@ def score_grid(
         **style: str,
     ) -> Row:
         cells = [number_cell(maximum)]
-        for index, one in enumerate(shown):
-            own, agreed = (replace(cell, is_wide_only=index > 0) for cell in pair(one))
+        for one in shown:
+            own, agreed = pair(one)
             cells += [
                 own,
                 _with_button(agreed, protests.get((one.column.unit, key))),
@@ -254,7 +255,12 @@ def score_grid(
         else []
     )
     return Table(
-        t("Điểm của các đơn vị", "Scores"), rows, headings, links=links, unit_choice=choice
+        t("Điểm của các đơn vị", "Scores"),
+        rows,
+        headings,
+        links=links,
+        unit_choice=choice,
+        pages=unit_pages(year),
     )
 
 
@@ -292,8 +298,11 @@ def unit_choice(year: YearEditor, columns: list[ScoreColumn]) -> str:
         return year.unit
     own = (cell for column in columns for cell in column.own.values())
     agreed = (cell for column in columns for cell in column.scores.cells.values())
-    is_agreed_only = any(not cell.lock_reason for cell in agreed) and not any(
-        cell.text or year.error_of(cell) or cell.key in year.draft for cell in own
+    is_agreed_only = (
+        any(not cell.lock_reason for cell in agreed)
+        and not any(cell.text or year.error_of(cell) or cell.key in year.draft for cell in own)
+        # These may be of a unit on another page.
+        and not (year.recorded.all(u.ScoreSheetSubmittedV3) or year.recorded.all(s.BonusClaimed))
     )
     return AGREED if is_agreed_only else EVERY_COLUMN
 

@@ -21,6 +21,7 @@ from services.portal.features.scoring.score_grid import (
     self_score_page,
     unit_choice,
 )
+from services.portal.features.scoring.unit_pages import needed_units, shown_units
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -53,7 +54,10 @@ def _parts(year: YearEditor) -> Iterator[Part]:
     )
     scored_on = _scored_on(year, closed_on)
     rows = _adjustment_rows(year, table)
-    columns = [ScoreColumn(year, table, unit, rows, scored_on) for unit in year.members]
+    columns = [
+        ScoreColumn(year, table, unit, rows, scored_on)
+        for unit in needed_units(year, (SCORED_ON, CLOSED_ON))
+    ]
     is_past = year.date_range[1] < year.today
     is_dated = scored_on.is_changed or (is_past and any(_has_new_record(year, x) for x in columns))
     if is_dated and scored_on.value is None:
@@ -223,12 +227,13 @@ def _evidence_table(
 
 
 def _sheet_dates(year: YearEditor, columns: list[ScoreColumn]) -> list[Table]:
-    t, choice = year.t, unit_choice(year, columns)
+    t, choice, shown = year.t, unit_choice(year, columns), shown_units(year)
     rows = [
         Row(year.formatter.name(column.unit), [column.sheet.received])
         for column in columns
         if column.sheet.is_filled and column.unit != year.request.code
-        if choice in {EVERY_COLUMN, column.unit} or year.error_of(column.sheet.received)
+        if (choice in {EVERY_COLUMN, column.unit} and column.unit in shown)
+        or year.error_of(column.sheet.received)
     ]
     headings = [
         [

@@ -22,10 +22,16 @@ from services.portal.core.desk.task_seasons import early_notice_of_tab
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.core.rendering.page_route import PageRoute
+from services.portal.core.rendering.page_route import TABLE_PARAMETER, PageRoute
 from services.portal.core.routing import CYCLE_PAGE, Feature
 from services.portal.core.workspace.draft import DRAFT_FIELD, Draft, parse_draft
-from services.portal.core.workspace.editor import OFFICER, TYPING_ERROR_KEY, YearEditor
+from services.portal.core.workspace.editor import (
+    EVERY_PAGE,
+    OFFICER,
+    PAGE_PARAMETER,
+    TYPING_ERROR_KEY,
+    YearEditor,
+)
 from services.portal.core.workspace.tabs import PlannedYear, plan_year
 from services.portal.features.awards import tab as awards
 from services.portal.features.conference import tab as conference
@@ -88,9 +94,9 @@ def _public_pages(site: Site, language: str) -> APIRouter:
                     read,
                     Formatter(language, read, cycle),
                 )
-                year = YearEditor(
-                    reader, site.live, cycle, {}, request.query_params.get(UNIT_PARAMETER)
-                )
+                query = request.query_params
+                page = EVERY_PAGE if TABLE_PARAMETER in query else query.get(PAGE_PARAMETER, "")
+                year = YearEditor(reader, site.live, cycle, {}, query.get(UNIT_PARAMETER), page)
                 # The judges' state is that of today, so an earlier position has no tables.
                 return {
                     "year": year,
@@ -150,7 +156,7 @@ class _YearPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             unit = code if name else None
-            year = load_year_editor(request, self.live, cycle, posted_draft(typed), unit)
+            year = load_year_editor(request, self.live, cycle, posted_draft(typed), unit, None)
             planned = plan_draft(year)
             warn_of_outdated_papers(planned.planner)
             task = find_opened_task(planned, tab, name)
@@ -170,14 +176,15 @@ class _YearPages(DeskPages):
     ) -> Response:
         task = query.get(TASK_PARAMETER, "")
         unit = code if task else query.get(UNIT_PARAMETER)
+        units_page = query.get(PAGE_PARAMETER, "") if tab == scores.TAB.slug else None
         require_found(next((one for one in TABS if one.slug == tab), None), tab)
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             if response := render_unopened_year(self, request, cycle, tab):
                 return response
-            year = load_year_editor(request, self.live, cycle, draft, unit)
+            year = load_year_editor(request, self.live, cycle, draft, unit, units_page)
             if unit is None and code in year.members and year.lock_reason(OFFICER):
-                year = YearEditor(year.request, self.live, cycle, draft, code)
+                year = YearEditor(year.request, self.live, cycle, draft, code, units_page)
             root, planned = f"{ROOT}/{code}/nam/{cycle}", plan_draft(year, tab)
             opened = find_opened_task(planned, tab, task)
             page = opened.tables if opened else []
@@ -204,10 +211,15 @@ class _YearPages(DeskPages):
 
 
 def load_year_editor(
-    request: DeskRequest, live: LiveLedger, cycle: str, draft: Draft, unit: str | None = None
+    request: DeskRequest,
+    live: LiveLedger,
+    cycle: str,
+    draft: Draft,
+    unit: str | None = None,
+    page: str | None = EVERY_PAGE,
 ) -> YearEditor:
     """Return the editor of a year that is open, or that its authority could open."""
-    year = YearEditor(request, live, cycle, draft, unit)
+    year = YearEditor(request, live, cycle, draft, unit, page)
     frame = year.frame
     can_open = year.is_authority and frame.year <= local_day(request.now).year + 1
     require_found(

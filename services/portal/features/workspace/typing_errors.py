@@ -45,7 +45,7 @@ def plan_typing_error(ordinary: PlannedYear, tabs: Sequence[Tab]) -> PlannedYear
     if not is_stated and not (has_results and ordinary.planner.changed):
         return None
     draft = {**seen.draft, TYPING_ERROR_KEY: Change(YES)}
-    year = YearEditor(request, seen.live, seen.cycle, draft, seen.unit)
+    year = YearEditor(request, seen.live, seen.cycle, draft, seen.unit, seen.page)
     year.is_typing_error = True
     planner = Planner(year)
     if not is_stated:
@@ -67,7 +67,9 @@ def _mistyped_values(planned: PlannedYear, tabs: Sequence[Tab]) -> list[dict[str
     if seen.formatter.english:
         formatter = Formatter("vi", seen.request.read)
         request = replace(seen.request, formatter=formatter, _names_by_subject={})
-        planned = plan_year(YearEditor(request, seen.live, seen.cycle, seen.draft, seen.unit), tabs)
+        planned = plan_year(
+            YearEditor(request, seen.live, seen.cycle, seen.draft, seen.unit, None), tabs
+        )
     cells = planned.year.cells.values()
     moved = (cell for cell in cells if cell.changes_with_source and not cell.lock_reason)
     return [_mistyped(cell) for cell in (*planned.planner.changed, *moved)]

@@ -27,7 +27,7 @@ def test_printed_scores_have_every_unit_beside_the_criteria(page, tmp_path, coun
     with office.desk as desk:
         page.emulate_media(media="print")
         for path in (f"/nam/{CYCLE}", YEAR):
-            page.goto(desk.url(f"{path}/diem"))
+            page.goto(desk.url(f"{path}/diem?trang=tat-ca"))
             tables = page.locator(".by-unit table:visible")
             assert tables.evaluate_all(RIGHT_EDGE) <= LANDSCAPE_PIXELS
             texts = tables.all_inner_texts()
@@ -37,7 +37,7 @@ def test_printed_scores_have_every_unit_beside_the_criteria(page, tmp_path, coun
             assert float(size[1]) > float(size[2])
 
         page.emulate_media(media="screen")
-        open_tab(page, desk, "diem")
+        open_tab(page, desk, "diem?trang=tat-ca")
         cell(page, f"cum-cham/{units[-1]}/1").fill("41")
         page.keyboard.press("Enter")
         page.emulate_media(media="print")

@@ -2,8 +2,11 @@
 
 import { controlIn, hasCaret, textOf } from "./year_cells.js";
 import { holdsCells, readRange, writeRange } from "./year_clipboard.js";
+import { wholeGridOf } from "./year_pages.js";
 
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], Enter: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
+/** The score grid's columns for the criterion and its maximum. */
+const LEADING_COLUMNS = 2;
 const NEAREST = { block: "nearest", inline: "nearest" };
 
 const cellOf = (node) => node?.closest?.("tbody :is(td, th)") ?? null;
@@ -36,9 +39,10 @@ export class Grid {
   /**
    * `write(kind, entries, skipped)` applies one action: `entries` pairs controls with their new texts, and `skipped` pairs
    * the pasted texts that found no control with a function that returns their cell. `read(controls)` returns the texts of controls.
+   * `open(address)` replaces the tables with those of another address, and resolves to whether it could.
    */
-  constructor(root, { read, write }) {
-    Object.assign(this, { root, read, write, extent: [0, 0], isDragging: false, isTouch: false });
+  constructor(root, { read, write, open }) {
+    Object.assign(this, { root, read, write, open, extent: [0, 0], isDragging: false, isTouch: false });
     root.addEventListener("keydown", (event) => this.press(event));
     root.addEventListener("pointerdown", ({ pointerType }) => Object.assign(this, { isTouch: pointerType === "touch" }));
     root.addEventListener("mousedown", (event) => this.point(event));
@@ -185,9 +189,17 @@ export class Grid {
       this.write("paste", [[control, text.trim().split(/\r?\n/).join(separator)]], []);
       return;
     }
-    const [source, { body, top, left, height, width }] = [readRange(event.clipboardData), this.box];
+    this.pasteRange(readRange(event.clipboardData));
+  }
+
+  /** Paste rows of texts at the selection. If they are too wide for a page of the score grid, show all units first. */
+  async pasteRange(source) {
+    const { box, active } = this;
+    const table = [...this.root.querySelectorAll("tbody")].indexOf(box.body);
+    const whole = source.some((texts) => box.left + texts.length > active.parentElement.cells.length) ? wholeGridOf(active) : null;
+    if (whole !== null && (await this.open(whole.address))) box.left += box.left < LEADING_COLUMNS ? 0 : whole.skipped;
+    const [body, { top, left, height, width }] = [this.root.querySelectorAll("tbody")[table], box];
     const size = (selected, copied) => (selected % copied === 0 ? selected : copied);
-    const table = [...this.root.querySelectorAll("tbody")].indexOf(body);
     const [entries, skipped] = [[], []];
     times(size(height, source.length), (down) => {
       const [texts, cells] = [source[down % source.length], body.rows[top + down]?.cells];

@@ -8,6 +8,7 @@ import { controlIn, enter, hasCaret, replaceCells, revealErrors, textOf, updateC
 import { YearDraft, t } from "./year_draft.js";
 import { FileCells } from "./year_files.js";
 import { Grid } from "./year_grid.js";
+import { otherPageOf } from "./year_pages.js";
 
 const TYPING_PAUSE_MS = 400;
 const ACTION_PAUSE_MS = 50;
@@ -24,8 +25,8 @@ const STEP_NAMES = {
 };
 const [tables, bar, state, info, discard, toReview, undo, redo] = ["tables", "draft-bar", "draft-state", "cell-info", "discard", "to-review", "undo", "redo"].map((id) => document.getElementById(id));
 export const draft = new YearDraft(tables.dataset);
-const place = tables.dataset.tab + location.search;
-const grid = new Grid(tables, { read, write });
+let place = tables.dataset.tab + location.search;
+const grid = new Grid(tables, { read, write, open });
 const files = new FileCells(tables, draft, place, () => refreshSoon(0));
 let timer = 0;
 let turn = 0;
@@ -205,6 +206,18 @@ function refreshSoon(pause) {
   timer = setTimeout(refresh, pause);
 }
 
+/** Show the whole score grid, from its `address`, in place of one page. Return whether the server gave it. */
+async function open(address) {
+  const before = location.href;
+  history.replaceState(null, "", address);
+  tables.setAttribute("aria-busy", "true");
+  await refresh();
+  const isOpen = tables.querySelector(".paged") === null;
+  if (!isOpen) history.replaceState(null, "", before);
+  place = tables.dataset.tab + location.search;
+  return isOpen;
+}
+
 /** Return the texts of controls. The draft goes first, because a box or a list shows a pasted text only once the server has read it. */
 function read(controls) {
   const typed = draft.reader();
@@ -320,6 +333,12 @@ files.show();
 tables.dispatchEvent(new Event("thidua-listening"));
 (draft.text === "{}" ? Promise.resolve() : refresh()).then(() => {
   reserveEdges();
-  if (location.hash !== "") showCells([decodeURIComponent(location.hash.slice(1))]);
+  const key = decodeURIComponent(location.hash.slice(1));
+  const otherPage = otherPageOf(tables, key);
+  if (otherPage !== undefined) {
+    location.replace(otherPage + location.hash);
+    return;
+  }
+  if (key !== "") showCells([key]);
   document.body.classList.add("ready");
 });

@@ -10,6 +10,7 @@ from services.portal.core.desk.request_context import DeskRequest
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.workspace.draft import Change, parse_draft
+from services.portal.core.workspace.editor import EVERY_PAGE
 from services.portal.features.documents.catalogue import available_documents, build_document
 from services.portal.features.workspace.review import events_to_sign
 from services.portal.features.workspace.routes import load_year_editor, plan_draft
@@ -91,7 +92,7 @@ class Cluster:
         self.clerk = self.authority if clerk == AUTHORITY else self.authority.unit(clerk)
         self.site = self.authority.desk._site.state
 
-    def plan(self, office, draft, unit=None):
+    def plan(self, office, draft, unit=None, page=None):
         """Return the planned year for a draft, as the desk's routes make it, and the answer that the browser signs."""
         draft = ANSWERS | {"ky/tep": _SOURCE_FILE} | draft
         changes = {
@@ -102,14 +103,15 @@ class Cluster:
             request = DeskRequest(
                 office.code, office.signer.source, ledger, real_now(), read, Formatter("vi", read)
             )
-            planned = plan_draft(load_year_editor(request, self.site.ledger, CYCLE, changes, unit))
+            year = load_year_editor(request, self.site.ledger, CYCLE, changes, unit, page)
+            planned = plan_draft(year)
             return planned, json.loads(events_to_sign(planned).body)
 
     def cells(self, office=None):
         """Return the recorded cells, with the notes and evidence that only the view of one unit has."""
         key = (office or self.authority).code, len(self.authority.desk.door.raw)
         if key not in self._cells:
-            planned, answer = self.plan(office or self.authority, {}, unit="CC")
+            planned, answer = self.plan(office or self.authority, {}, unit="CC", page=EVERY_PAGE)
             assert answer["events"] == [], "a draft with no edits planned something"
             self._cells[key] = planned.year.cells
         return self._cells[key]
