@@ -17,6 +17,7 @@ from tests.bench.auditing import audited
 from tests.bench.backups import FULL_BACKUPS, SHORT_BACKUPS, measure_backups
 from tests.bench.baseline import start_interpreter
 from tests.bench.closed_years import measure_closed_years
+from tests.bench.cluster_sizes import FULL_SIZES, SHORT_SIZES, measure_cluster_sizes
 from tests.bench.commit_point import Sizes, measure_commit_point, measure_rate
 from tests.bench.desk import Crowd, desk_used
 from tests.bench.door import door_measured, door_memory
@@ -52,13 +53,12 @@ from tests.bench.verifying import measure_verify
 from tests.bench.voting import voted
 from tests.bench.watching import measure_watching
 from tests.bench.workbooks import workbook_read
-from tests.bench.year_tables import grids_reviewed
 from tests.bench.years import years_held
 from thidua.testing.servers import postgres_server
 
 T = TypeVar("T")
 
-PARTS: Final = ("start", "serve", "excel", "door", "log", "votes", "desk", "tables")
+PARTS: Final = ("start", "serve", "excel", "door", "log", "votes", "desk")
 LONG: Final = (
     "peers",
     "years",
@@ -77,6 +77,7 @@ LONG: Final = (
     "watching",
     "verify",
     "backups",
+    "sizes",
 )
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -129,7 +130,7 @@ def _options() -> argparse.Namespace:
         "--province",
         type=Path,
         metavar="FOLDER",
-        help="keep the data of the parts pages, verify and closed-years here and reuse it",
+        help="keep the data of the parts pages, verify, sizes and closed-years here and reuse it",
     )
     parser.add_argument("--json", type=Path, help="write the figures into this file too")
     return parser.parse_args()
@@ -159,8 +160,10 @@ def main() -> int:
                 closed, size, runs = SHORT_CLOSED_YEARS if options.short else FULL_CLOSED_YEARS
                 kept = (options.keep or folder).resolve()
                 measure_closed_years(report, kept, closed, options.entries or size, runs)
-            if "tables" in parts:
-                grids_reviewed(report, folder / "tables", 21 if options.short else 64)
+            if "sizes" in parts:
+                clusters = SHORT_SIZES if options.short else FULL_SIZES
+                kept = (options.keep or folder).resolve()
+                measure_cluster_sizes(report, folder / "sizes", kept, clusters)
             if "feed" in parts:
                 feed_measured(
                     report, folder / "feed", *(SHORT_FEED if options.short else FULL_FEED)

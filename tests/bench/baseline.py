@@ -81,7 +81,7 @@ class Baseline:
     def __init__(self, folder: Path, release: str) -> None:
         self.folder = folder.resolve()
         folder.mkdir(parents=True)
-        command = ["git", "archive", COMMITS[release], "services", "shared", "tests/bench"]
+        command = ["git", "archive", COMMITS[release], "services", "shared", "tests"]
         source = subprocess.run(command, cwd=_REPOSITORY, stdout=subprocess.PIPE, check=True)
         subprocess.run(["tar", "-x"], cwd=folder, input=source.stdout, check=True)
 
