@@ -41,6 +41,8 @@ COPY --from=build /opt/thidua /opt/thidua
 # A start compares these with the checkout's, to refuse an outdated image.
 COPY deploy/compose.yaml deploy/Dockerfile /built-from/
 ENV PATH=/opt/thidua/bin:$PATH PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1
+# By default, glibc keeps the freed buffers of a large page in each thread's arena, and the web process outgrows its limit.
+ENV MALLOC_MMAP_THRESHOLD_=1048576 MALLOC_TRIM_THRESHOLD_=4194304 MALLOC_ARENA_MAX=2
 ARG VERSION SOURCE LICENCE
 LABEL org.opencontainers.image.title="thidua" org.opencontainers.image.version="$VERSION" \
   org.opencontainers.image.source="$SOURCE" org.opencontainers.image.licenses="$LICENCE"

@@ -10,6 +10,7 @@ import httpx
 from services.portal.core.workspace.draft import Change, format_draft
 from tests.bench import scored_cluster
 from tests.portal.features.workspace.office import ANSWERS, CYCLE, SET_UP, cluster_events
+from tests.support.paths import ROOT
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts import service_of
@@ -22,6 +23,10 @@ CONTAINER_MIB = 512
 def status_mib(pid, name):
     """Return a figure of a process's memory, such as its peak, ``VmHWM``."""
     return int(re.search(rf"{name}:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[1]) / 1024
+
+
+def _allocator_settings():
+    return dict(re.findall(r"(MALLOC_\w+)=(\d+)", (ROOT / "deploy/Dockerfile").read_text()))
 
 
 def _root(served):
@@ -49,7 +54,7 @@ def measure_installation(report, folder, units, criteria):
     folder.mkdir(parents=True)
     year = f"/ban-lam-viec/{AUTHORITY}/nam/{CYCLE}"
     with Served(folder) as served, httpx.Client(base_url=served.url, timeout=600) as http:
-        served.start(*IDENTITY, "--access", "public")
+        served.start(*IDENTITY, "--access", "public", **_allocator_settings())
         door, root = DoorClient(served.url), _root(served)
 
         def is_projected():
