@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 from typing import Final
 
-from thidua._language import english
+from thidua._language import Message, english
 
 _VIETNAMESE: Final[dict[int | None, str]] = {
     errno.ENOENT: "không có tệp hoặc thư mục này",
@@ -23,4 +23,6 @@ _VIETNAMESE: Final[dict[int | None, str]] = {
 def os_reason(error: OSError) -> str:
     """Return the reason for *error* as a message. An uncommon reason stays in English."""
     reason = error.strerror or str(error)
+    if isinstance(reason, Message):
+        return reason
     return english(reason, vi_alone=_VIETNAMESE.get(error.errno, reason))

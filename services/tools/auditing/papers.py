@@ -18,8 +18,10 @@ from services.portal.features.documents.files import render_files
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -82,8 +84,7 @@ def read_details(path: Path | None, cycle: str) -> Details:
     if path is None:
         return Details()
     try:
-        # Notepad begins a file with a byte order mark.
-        typed = TypeAdapter(dict[str, str]).validate_json(path.read_text("utf-8-sig"))
+        typed = TypeAdapter(dict[str, str]).validate_json(as_utf8(read_file(path)))
     except (OSError, UnicodeError, ValidationError):
         raise DetailsFileError(path) from None
     authority, year = cycle.partition("/")[0], cycle.rpartition("/")[2]

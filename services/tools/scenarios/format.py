@@ -16,6 +16,7 @@ from typing import Annotated, Any, Literal, TypeVar
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
+from thidua._given_files import LARGE_FILE, read_file
 from thidua._language import both, concat
 from thidua.clock import LOCAL
 from thidua.contracts.base import Code, Name, Reason
@@ -165,7 +166,7 @@ def split_scenario_at_day_or_line(
 def read_scenario(path: Path) -> Scenario:
     """Read a scenario file; raise :class:`ScenarioError` at the first error."""
     try:
-        text = as_utf8(path.read_bytes()).decode()
+        text = as_utf8(read_file(path, LARGE_FILE)).decode()
     except (OSError, UnicodeDecodeError) as error:
         raise ScenarioError(0, concat(f"{path}: ", error)) from None
     return parse_scenario(text)

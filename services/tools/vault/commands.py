@@ -20,6 +20,7 @@ from services.tools.operations.stores.partition import configured_names
 from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
+from thidua._given_files import LARGE_FILE, read_file
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo
@@ -139,7 +140,7 @@ def read_verified_disclosure(path: Path, registries: RegistryCache, origin: str)
     Raises ``DisclosureError``, ``SignatureError`` or :class:`DisclosureRejectedError`.
     """
     try:
-        disclosure, parsed = read_disclosure(as_utf8(path.read_bytes()).strip())
+        disclosure, parsed = read_disclosure(as_utf8(read_file(path, LARGE_FILE)).strip())
     except OSError as error:
         raise DisclosureError(str(path), error.strerror or str(error)) from None
     _verify_signer(path, disclosure, parsed, registries)

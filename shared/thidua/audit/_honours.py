@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
+from thidua._given_files import LARGE_FILE, read_file
 from thidua._honours.decisions import SignedSheet, match_records
 from thidua._honours.evaluation import count_awards, evaluate
 from thidua._honours.frozen import read_frozen
@@ -45,7 +46,7 @@ def read_workbook(path: Path) -> list[FrozenSheet]:
     except ImportError:
         raise _GivenFileUnreadableError(str(path), "pip install 'thidua[excel]'") from None
     try:
-        book = open_book(path.read_bytes())
+        book = open_book(read_file(path, LARGE_FILE))
     except OSError as error:
         raise _GivenFileUnreadableError(str(path), os_reason(error)) from None
     except WorkbookError as error:

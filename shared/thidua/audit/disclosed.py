@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from thidua._given_files import LARGE_FILE, read_file
 from thidua._language import both, concat, message_of
 from thidua.audit.findings import Findings
 from thidua.audit.workers import entries_of
@@ -171,7 +172,7 @@ class _CommitmentIndex:
 def bring(path: Path) -> DisclosedTo:
     """Read a file of disclosed personal data; raise ``DisclosureError`` if it is unreadable or invalid."""
     try:
-        disclosure, jws = read_disclosure(as_utf8(path.read_bytes()).strip())
+        disclosure, jws = read_disclosure(as_utf8(read_file(path, LARGE_FILE)).strip())
     except OSError as error:
         raise DisclosureError(str(path), error.strerror or str(error)) from None
     return DisclosedTo(path.name, disclosure, jws)

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua._given_files import read_file
 from thidua._language import both, english
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -91,8 +92,8 @@ class HeldFolder:
 
     def _size_of_earlier_checkpoint(self, path: Path) -> int:
         try:
-            earlier = read_checkpoint(path.read_bytes()[: MOST_NOTE_BYTES + 1])
-        except ArchiveFaultError:
+            earlier = read_checkpoint(read_file(path))
+        except (ArchiveFaultError, OSError):
             raise MomentError(str(path)) from None
         self.policy.check(earlier)
         if earlier.size > self.size or self.files.root(earlier.size) != earlier.root:

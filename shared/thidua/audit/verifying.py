@@ -10,6 +10,7 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua._given_files import read_file
 from thidua._honours.frozen import FrozenSheet
 from thidua._language import both, concat, english, message_of
 from thidua._os_errors import os_reason
@@ -38,7 +39,7 @@ from thidua.tlog._release_ranges import UPGRADE_ADVICE, name_release_range
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNote, KeptNotes
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
-from thidua.tlog.policy import MOST_POLICY_BYTES, Policy, PolicyFileError, Quorum, read_policy
+from thidua.tlog.policy import Policy, PolicyFileError, Quorum, read_policy
 from thidua.tlog.prints import FOLDER, PublishedPrints, compare, read_prints
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH, TileFolder, read_inside
 
@@ -170,8 +171,7 @@ def policy_in(path: Path, folder: Path) -> Policy:
     if path.resolve().is_relative_to(folder.resolve()):
         raise PolicyFileError(path, both("nằm trong chính kho lưu", "it is inside the archive"))
     try:
-        raw = path.read_bytes()[: MOST_POLICY_BYTES + 1]
-        return read_policy(as_utf8(raw).decode())
+        return read_policy(as_utf8(read_file(path)).decode())
     except OSError as error:
         raise PolicyFileError(path, os_reason(error)) from None
     except UnicodeDecodeError:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli.answers import (
@@ -348,8 +349,7 @@ def _check_challenge(
 def _read_challenge(path: Path, election: Election) -> tuple[str, tuple[Choice, ...], bytes]:
     """Read the encrypted vote, choices and seed from a challenge file written by this client or the voting page."""
     try:
-        with path.open("rb") as file:
-            raw = as_utf8(file.read(MAX_CHALLENGE_BYTES)).decode()
+        raw = as_utf8(read_file(path, MAX_CHALLENGE_BYTES)).decode()
     except OSError as error:
         raise SecretFileError(path, error.strerror or str(error)) from None
     except UnicodeDecodeError:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua._network import Transport
 from thidua.cli._ballot_trust import archive_address, policy_file
@@ -33,7 +34,7 @@ from thidua.custody.verified_log import events_in, held_log
 from thidua.custody.voter import VoterDesk
 from thidua.errors import MalformedError, RejectError
 from thidua.journal import held
-from thidua.signing.strict_json import MAX_BYTES, parse_payload
+from thidua.signing.strict_json import parse_payload
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
@@ -249,8 +250,7 @@ def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bo
         repeat = both("Gõ lại", "repeat") if new else ""
         return ask_secret(both("Câu mật khẩu", "passphrase"), repeat=repeat)
     try:
-        with file.open("rb") as opened:
-            raw = opened.read(MAX_PASSPHRASE_BYTES)
+        raw = read_file(file)[:MAX_PASSPHRASE_BYTES]
         return as_utf8(raw).decode().splitlines()[0]
     except OSError as error:
         raise PassphraseFileError(file, error.strerror or str(error)) from None
@@ -269,8 +269,7 @@ def at_desk(settings: Identity, told: ElectionEvents) -> Iterator[VoterDesk]:
 def read_document(path: Path) -> dict[str, Any]:
     """Read a JSON object from a file with secret content; raise :class:`SecretFileError` on failure."""
     try:
-        with path.open("rb") as file:
-            return parse_payload(as_utf8(file.read(MAX_BYTES + 1)).strip())
+        return parse_payload(as_utf8(read_file(path)).strip())
     except OSError as error:
         raise SecretFileError(path, error.strerror or str(error)) from None
     except MalformedError as error:

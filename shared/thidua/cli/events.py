@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from thidua._given_files import LARGE_FILE, read_file, read_stream
 from thidua._language import both, concat, english, message_of
 from thidua._os_errors import os_reason
 from thidua.cli._dry_run import try_events
@@ -99,8 +100,9 @@ class EventFileError(RejectError):
 
 def _read_events(path: Path) -> list[FileEvent]:
     """Read the events in a file; raise :class:`NoEventFileError` or :class:`EventFileError` on failure."""
+    is_pipe = str(path) == "-"
     try:
-        raw = sys.stdin.buffer.read() if str(path) == "-" else path.read_bytes()
+        raw = read_stream(sys.stdin.buffer, LARGE_FILE) if is_pipe else read_file(path, LARGE_FILE)
     except OSError as error:
         raise NoEventFileError(path, os_reason(error)) from None
     try:
@@ -108,7 +110,7 @@ def _read_events(path: Path) -> list[FileEvent]:
     except UnreadableError as error:
         raise EventFileError(path, message_of(error)) from None
     written = [event.fields for event in events]
-    if str(path) == "-" and has_lost_letters(json.dumps(written, ensure_ascii=False)):
+    if is_pipe and has_lost_letters(json.dumps(written, ensure_ascii=False)):
         raise LostLettersError
     return events
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from pydantic import ValidationError
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import echo, localised
@@ -112,8 +113,7 @@ def _report_missing_excel_extra() -> Iterator[None]:
 
 def _read_file(path: Path) -> bytes:
     try:
-        with path.open("rb") as file:
-            return file.read(MAX_FILE_BYTES)
+        return read_file(path, MAX_FILE_BYTES)
     except OSError as error:
         raise FileError(path, error) from None
 

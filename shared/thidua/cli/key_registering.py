@@ -9,6 +9,7 @@ from typing import Annotated
 
 import typer
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua.cli._help import command_help
 from thidua.cli._terminal import localised
@@ -116,7 +117,7 @@ def register(
 def _read_request_line(argument: str) -> str:
     """Return the request line from a ``keygen`` output file, or the argument itself if it is not such a file."""
     try:
-        return str(json.loads(as_utf8(Path(argument).read_bytes()))["line"])
+        return str(json.loads(as_utf8(read_file(Path(argument))))["line"])
     except (OSError, ValueError, LookupError, TypeError):
         return argument
 

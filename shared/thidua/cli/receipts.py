@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
 from thidua.cli._help import command_help
@@ -37,7 +38,7 @@ from thidua.client._receipt_files import (
 from thidua.client.receipts import parse_receipt
 from thidua.errors import MalformedError, SignatureError
 from thidua.refusals.fact_phrases import Shape
-from thidua.signing import MAX_TOKEN_BYTES, Algorithm, VerifyingKey
+from thidua.signing import Algorithm, VerifyingKey
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
@@ -62,8 +63,7 @@ app = typer.Typer(
 def token_in(path: Path) -> bytes:
     """Read a signed receipt from a file without parsing it; raise :class:`ReceiptFileError` on failure."""
     try:
-        with path.open("rb") as file:
-            return as_utf8(file.read(2 * MAX_TOKEN_BYTES + 4)).strip()
+        return as_utf8(read_file(path)).strip()
     except OSError as error:
         raise ReceiptFileError(path, os_reason(error)) from None
 

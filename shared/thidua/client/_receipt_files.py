@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple, TypeVar
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, ValidationError
 
+from thidua._given_files import LARGE_FILE, read_file
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
 from thidua.client.receipts import RECEIPT_TYP, SignedReceipt, parse_receipt
@@ -39,7 +40,6 @@ _SYSTEM_FILE: Final = re.compile(
     r"thumbs\.db|desktop\.ini|\.ds_store|\.directory|\._.*|~\$.*|~.*\.tmp|\.~lock\..*#",
     re.IGNORECASE,
 )
-_MAX_FOUND_FILE_BYTES: Final = 64 << 20
 
 
 def _validate_timestamp(text: str) -> str:
@@ -164,9 +164,9 @@ def _read_folder(folder: Path, unused: dict[Path, str]) -> list[bytes]:
 def _read_found_files(paths: Iterable[Path], unused: dict[Path, str]) -> list[bytes]:
     lines: list[bytes] = []
     for path in paths:
-        # A folder may also hold a video or a pipe.
-        if not path.is_file() or path.stat().st_size > _MAX_FOUND_FILE_BYTES:
-            unused[path] = both("không phải tệp thường đến 64 MB", "no plain file of up to 64 MB")
+        # Reading a pipe would wait for ever.
+        if not path.is_file():
+            unused[path] = both("không phải tệp thường", "no plain file")
             continue
         try:
             lines += _read_lines(path)
@@ -178,7 +178,7 @@ def _read_found_files(paths: Iterable[Path], unused: dict[Path, str]) -> list[by
 def _read_lines(path: Path) -> list[bytes]:
     """Return a file's lines once all are known to be valid, so that no file is used in part."""
     try:
-        lines = [line.strip() for line in as_utf8(path.read_bytes()).splitlines()]
+        lines = [line.strip() for line in as_utf8(read_file(path, LARGE_FILE)).splitlines()]
     except OSError as error:
         raise ReceiptFileError(path, os_reason(error)) from None
     if not any(lines):

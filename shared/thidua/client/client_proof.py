@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
 from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER, is_challenge
@@ -87,7 +88,7 @@ class _Authentication(httpx.Auth):
 def read_token(path: Path) -> str:
     """Read a one-line bearer token from a file; raise :class:`ProofFileError` on failure."""
     try:
-        text = as_utf8(path.read_bytes()).decode("utf-8", "replace").strip()
+        text = as_utf8(read_file(path)).decode("utf-8", "replace").strip()
     except OSError as error:
         raise ProofFileError(path, error.strerror or str(error)) from None
     if not _TOKEN.fullmatch(text):
@@ -123,7 +124,7 @@ def _trust_authority(tls: ssl.SSLContext | None, path: Path) -> ssl.SSLContext:
     """Return a TLS context that also trusts the certificates in *path*; raise :class:`ProofFileError` on failure."""
     tls = tls or httpx.create_ssl_context()
     try:
-        tls.load_verify_locations(cadata=as_utf8(path.read_bytes()).decode("ascii", "ignore"))
+        tls.load_verify_locations(cadata=as_utf8(read_file(path)).decode("ascii", "ignore"))
     except (ssl.SSLError, ValueError):
         raise ProofFileError(
             path, both("cần chứng thư dạng PEM", "expected a certificate in PEM")

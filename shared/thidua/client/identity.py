@@ -14,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
 from thidua._ownership import copy_owner
@@ -402,7 +403,7 @@ def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey
     If the key is encrypted, the callback *ask* is called to obtain the passphrase.
     """
     try:
-        pem = as_utf8(path.read_bytes())
+        pem = as_utf8(read_file(path))
     except OSError as error:
         raise KeyFileError(path, os_reason(error)) from None
     is_encrypted = _ENCRYPTED_KEY_HEADER in pem and ask is not None
@@ -416,7 +417,7 @@ def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey
 
 def _read_first_line(path: Path) -> str:
     try:
-        return as_utf8(path.read_bytes()).decode().splitlines()[0]
+        return as_utf8(read_file(path)).decode().splitlines()[0]
     except OSError as error:
         raise KeyFileError(path, os_reason(error)) from None
     except (UnicodeDecodeError, IndexError):
@@ -452,7 +453,7 @@ def find_identity(
 def _read_settings_file(path: Path) -> dict[str, str]:
     text = ""
     try:
-        text = as_utf8(path.read_bytes()).decode()
+        text = as_utf8(read_file(path)).decode()
         settings = tomllib.loads(text)
     except FileNotFoundError:
         return {}
@@ -497,7 +498,7 @@ def _is_path(name: str, value: str) -> bool:
 def change_settings(path: Path, changed: Mapping[str, str]) -> None:
     """Update values in a settings file atomically, leaving its other lines unchanged. A link stays a link."""
     path = path.resolve()
-    lines = as_utf8(path.read_bytes()).decode().splitlines()
+    lines = as_utf8(read_file(path)).decode().splitlines()
     for name, value in changed.items():
         escaped = value.replace("\\", "\\\\").replace('"', '\\"')
         lines = [

@@ -7,6 +7,7 @@ import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
 from thidua.operating_system import sync_folder
@@ -66,8 +67,7 @@ def write_private(path: Path, data: bytes) -> None:
 def read_private(path: Path) -> bytes:
     """Return the content of *path*, or raise :class:`FileMissingError` or :class:`PrivateFileError`."""
     try:
-        with path.open("rb") as file:
-            return file.read(MOST_BYTES + 1)
+        return read_file(path, MOST_BYTES)
     except FileNotFoundError:
         raise FileMissingError(path) from None
     except OSError as error:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from pydantic import Field, PrivateAttr, ValidationError
 
+from thidua._given_files import read_file
 from thidua._language import both, concat, fill, message_of
 from thidua.contracts import CONTRACTS, upcast, wire_names
 from thidua.contracts import pledges as p
@@ -160,8 +161,7 @@ def read_events(path: Path) -> list[RawEvent]:
     ``EventsFileError``.
     """
     try:
-        with path.open("rb") as file:
-            raw = file.read(MAX_EVENTS_FILE + 1)
+        raw = read_file(path, MAX_EVENTS_FILE)
         # PowerShell writes UTF-16, and Notepad writes UTF-8 with a byte order mark.
         is_utf16 = raw.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
         text = raw.decode("utf-16" if is_utf16 else "utf-8-sig")
@@ -169,8 +169,6 @@ def read_events(path: Path) -> list[RawEvent]:
         raise EventsFileError(path, 0, error.strerror or str(error)) from None
     except UnicodeDecodeError as error:
         raise EventsFileError(path, 0, str(error)) from None
-    if len(raw) > MAX_EVENTS_FILE:
-        raise EventsFileError(path, 0, f"> {MAX_EVENTS_FILE} byte")
     return parse_events(text, path)
 
 
