@@ -158,7 +158,7 @@ def _time_commands(folder, about, variables, output):
     commands = {
         "explain": [archive, "ranking", year, "AA"],
         "report": [archive, "--into", str(output / "report")],
-        "export": [archive, "--into", str(output / "export")],
+        "export": [archive, "--to", str(output / "export")],
         "paper": [archive, year, "--into", str(output / "paper")],
     }
     for name, arguments in commands.items():

@@ -298,11 +298,12 @@ def unit_choice(year: YearEditor, columns: list[ScoreColumn]) -> str:
         return year.unit
     own = (cell for column in columns for cell in column.own.values())
     agreed = (cell for column in columns for cell in column.scores.cells.values())
+    # These may be of a unit on another page.
+    sheets, claims = year.recorded.all(u.ScoreSheetSubmittedV3), year.recorded.all(s.BonusClaimed)
     is_agreed_only = (
         any(not cell.lock_reason for cell in agreed)
         and not any(cell.text or year.error_of(cell) or cell.key in year.draft for cell in own)
-        # These may be of a unit on another page.
-        and not (year.recorded.all(u.ScoreSheetSubmittedV3) or year.recorded.all(s.BonusClaimed))
+        and not (sheets or claims)
     )
     return AGREED if is_agreed_only else EVERY_COLUMN
 
