@@ -719,8 +719,11 @@ services:
       - ${THIDUA_STORE_NOTIFICATIONS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/notifications}:/notifications
       - ${THIDUA_STORE_VAULT:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/vault}:/vault
       - ${THIDUA_SECRETS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/secrets}:/secrets:z
+      - ${THIDUA_STORE_REDIS:-${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}/stores/redis}:/redis:ro
+      - damaged:/damaged
       - .:/deploy:ro,z
-      - /var/tmp
+      # An interrupted download waits here for the next run.
+      - scratch:/var/tmp
     tmpfs: ["/tmp:size=64m,mode=1777", /run/secrets]
     networks: [backend, database, edge]
     mem_limit: ${THIDUA_MEMORY:-512m}

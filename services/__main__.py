@@ -212,7 +212,8 @@ def _check_volumes() -> None:
 @app.command(hidden=True)
 def check_log() -> None:
     """Fail if Redis or the archive has lost entries. Compose runs this once Redis has started."""
-    from services.tools.operations.log.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
+    from services.tools.backup.unfinished_restore import check_finished  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.log.log_commands import exit_on_error  # noqa: PLC0415 - as above
     from services.tools.operations.stores.redis_connection import RedisUnavailableError  # noqa: PLC0415 - as above
     from services.tools.repair.lost_entries import check_log_length  # noqa: PLC0415 - as above
     from services.tools.repair.start import repair_or_stop  # noqa: PLC0415 - as above
@@ -220,7 +221,9 @@ def check_log() -> None:
 
     # The set-up, which runs next, waits for Redis and explains why it does not answer.
     with exit_on_error(), suppress(RedisUnavailableError):
-        repair_or_stop(Stores.from_environment(os.environ), [check_log_length], typer.echo)
+        stores = Stores.from_environment(os.environ)
+        check_finished(stores.archive.folder, stores.installation)
+        repair_or_stop(stores, [check_log_length], typer.echo)
 
 
 def _run_all_processes() -> int:

@@ -52,7 +52,7 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import contains_credentials
-from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
+from services.tools.operations.founding.founding_record import ONLY_ON_THIS_MACHINE
 from services.tools.operations.health.reaching import real_path
 from services.tools.operations.provisioning.secret_mounts import MOUNTS
 from services.tools.operations.recovery.restore_log import archive_folder, check_merkle_tree
@@ -324,7 +324,7 @@ def back_up_keys(
                 source / SUM,
                 source / SETTINGS_COPY,
             ) or path.is_relative_to(source / MOUNTS)
-            if not is_derived and path.name != FOLDER_CONFIRMATION:
+            if not is_derived and path.name not in ONLY_ON_THIS_MACHINE:
                 draft.copy(path, path.relative_to(source).as_posix())
         if settings is not None:
             draft.copy(settings, SETTINGS_COPY)

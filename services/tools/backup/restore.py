@@ -21,6 +21,7 @@ import typer
 from services.access.mode import LABELS, OPEN_UNDER_COMPOSE, Mode, ModeDecision, store_mode
 from services.archive.signer import check_stored_notes, countersign_archive
 from services.archive.store import PUBLIC
+from services.notifications.backup import has_addresses
 from services.reporting.database import open_engine
 from services.tools.backup.backup_trust import (
     BackupTrust,
@@ -73,6 +74,7 @@ from services.tools.backup.restore_files import (
 from services.tools.backup.restored_access import restored_mode
 from services.tools.backup.unfinished_restore import (
     begin_restore,
+    clear_log,
     clear_unfinished_restore,
     finish_restore,
 )
@@ -180,7 +182,7 @@ Access = Annotated[
         )
     ),
 ]
-_OPEN = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"
+OPENING = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"
 _NO_SNAPSHOT = RedisSnapshot(
     entries=[], waiting={}, incoming={}, receipts={}, answers=[], said={}, clock={}
 )
@@ -270,13 +272,15 @@ def run_restore(
     fingerprint: str | None = None,
     root_key: Path | None = None,
     is_rehearsal: bool = False,
+    replaces_log: bool = False,
     report: Callable[[dict[str, Any]], Iterable[str]] | None = None,
 ) -> dict[str, Any]:
     """
     Restore an empty system from a *backup*, from the commit point, or from both, and print and return the result.
 
     *root_key* is a file that is not among the keys in *home*. A rehearsal only reads the commit point and the
-    witnesses, and a longer log there does not stop it.
+    witnesses, and a longer log there does not stop it. With *replaces_log*, the system need not be empty: the
+    caller has found that the backup has all of its entries. Its evidence files and mail addresses stay.
     """
     if backup is not None or accept_loss:
         reason = validate_reason(reason)
@@ -364,6 +368,7 @@ def run_restore(
             missing_evidence,
             decision.mode,
             is_rehearsal,
+            replaces_log,
         )
         # Keep the services' log output out of the command's result.
         with (
@@ -382,7 +387,7 @@ def run_restore(
         "missing_keys": checked_keys.missing,
         "key_warnings": checked_keys.warnings,
         "access": decision.mode,
-        "access_notice": decision.notice(_OPEN) if decision.reason else None,
+        "access_notice": decision.notice(OPENING) if decision.reason else None,
         **result,
     }
     show(document, (report or _format_report)(document), as_json=as_json)
@@ -473,6 +478,7 @@ class _RestorePlan:
     missing_evidence: tuple[str, ...]
     access: Mode
     is_rehearsal: bool
+    replaces_log: bool
 
     async def run(self) -> dict[str, Any]:
         client = new_client(self.settings.redis_url.get_secret_value())
@@ -488,9 +494,12 @@ class _RestorePlan:
                 self.home,
                 self.settings.notifications_dir,
             )
-            await clear_unfinished_restore(log, self.settings)
-            await check_empty(target)
+            if not self.replaces_log:
+                await clear_unfinished_restore(log, self.settings)
+                await check_empty(target)
             answers, is_confirmed = await self._check_witnesses()
+            if self.replaces_log:
+                await clear_log(log, self.settings, self.restoration.kept.position)
             self._write_keys()
             # Before the log is written, so that an interrupted restore cannot leave it open.
             store_mode(self.home, self.access)
@@ -568,7 +577,7 @@ class _RestorePlan:
         elif self.backup and self.settings.evidence_folder and (self.backup / EVIDENCE).exists():
             # The door moves these files to the evidence bucket.
             evidence = restore_evidence(self.backup, self.settings.evidence_folder)
-        if target.notifications is not None:
+        if target.notifications is not None and not has_addresses(target.notifications):
             restore_subscriptions(self.backup, target.notifications)
         restore_archive(self.restoration, self.backup, target.archive)
         equal = build_read_models(target.engine, self.restoration, verify=self.verify)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import MetaData
 
 if TYPE_CHECKING:
-    from collections.abc import Container
+    from collections.abc import Container, Iterable
     from pathlib import Path
 
     from services.tools.backup.commands import BackupSettings
@@ -22,7 +22,13 @@ async def delete_files_and_read_models(
     settings: BackupSettings, kept: Container[Path] = ()
 ) -> None:
     """Delete the read models, the archive, the evidence files and the mail addresses, keeping their folders."""
-    await asyncio.to_thread(_delete_stored_data, settings, kept)
+    folders = [settings.archive_dir, settings.local_evidence_folder, settings.notifications_dir]
+    await asyncio.to_thread(_delete_stored_data, settings, folders, kept)
+
+
+async def delete_archive_and_read_models(settings: BackupSettings, kept: Container[Path]) -> None:
+    """Delete what the log's entries can replace, but not the evidence files or the mail addresses."""
+    await asyncio.to_thread(_delete_stored_data, settings, [settings.archive_dir], kept)
 
 
 async def delete_from_redis(log: RedisLog) -> None:
@@ -30,7 +36,9 @@ async def delete_from_redis(log: RedisLog) -> None:
         await log.client.delete(name)
 
 
-def _delete_stored_data(settings: BackupSettings, kept: Container[Path]) -> None:
+def _delete_stored_data(
+    settings: BackupSettings, folders: Iterable[Path | None], kept: Container[Path]
+) -> None:
     if (engine := settings.open_database()) is not None:
         try:
             tables = MetaData()
@@ -38,11 +46,7 @@ def _delete_stored_data(settings: BackupSettings, kept: Container[Path]) -> None
             tables.drop_all(engine)
         finally:
             engine.dispose()
-    for folder in (
-        settings.archive_dir,
-        settings.local_evidence_folder,
-        settings.notifications_dir,
-    ):
+    for folder in folders:
         if not (folder and folder.is_dir()):
             continue
         for path in folder.iterdir():

@@ -319,7 +319,7 @@ def copy_keys(
                     )
                 )
             if place is not None:
-                _print_copies(_record_copy(plain, home, place, shown_as=folder))
+                _print_copies(record_copy(plain, home, place, shown_as=folder))
                 return
     warn_if_copy_lacks_root_key(file.path for file in manifest.files)
     installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
@@ -388,10 +388,10 @@ def confirm_copy(
                 ),
             )
         with open_keys_copy(folder) as plain:
-            _print_copies(_record_copy(plain, home, place, shown_as=folder))
+            _print_copies(record_copy(plain, home, place, shown_as=folder))
 
 
-def _record_copy(plain: Path, home: Path, place: str, *, shown_as: Path) -> Copies:
+def record_copy(plain: Path, home: Path, place: str, *, shown_as: Path) -> Copies:
     """Check a backup or a plain copy of the keys, record its *place*, and return all that is recorded."""
     path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
     require_folder(home, path.parent)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import secrets
+from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from services.tools.backup.atomic_folder import set_mode
-from services.tools.backup.destination import MOUNT_MARKER, log_identifier
+from services.tools.backup.destination import MOUNT_MARKER, is_confirmed, log_identifier
 from services.tools.backup.mounts import find_mount
 from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
 from thidua._language import both, concat
@@ -56,6 +57,15 @@ def confirm_mount(home: Path, folder: Path, place: str) -> None:
         write_whole(path, content.encode())
         # The caretaker runs as another user than the operator's container.
         set_mode(path, READABLE)
+
+
+def resume_confirmation(home: Path, folder: Path) -> None:
+    """Give *home* the confirmation that an earlier machine of the same log has left in *folder*, if it has none."""
+    with suppress(FileNotFoundError, ValueError, LookupError, TypeError):
+        content = (folder / MOUNT_MARKER).read_bytes()
+        if not is_confirmed(home) and json.loads(content)["log"] == log_identifier(home):
+            write_whole(home / FOLDER_CONFIRMATION, content)
+            set_mode(home / FOLDER_CONFIRMATION, READABLE)
 
 
 def withdraw_confirmation(home: Path) -> None:

@@ -98,6 +98,10 @@ class Installation:
         """Return the line that runs ``thidua repair``. Under Compose a script also stops and starts Redis for it."""
         return self._admin_command("repair", *options)
 
+    def recover_command(self, *arguments: str) -> str:
+        """Return the line that brings back a lost log, its keys or its settings."""
+        return self._admin_command("recover", *arguments)
+
     def replace_keys_command(self) -> str:
         """Return the line that replaces the log's keys, for a start that has stopped."""
         return self._admin_command("log", "replace-keys", "--yes")

@@ -1,1 +1,1 @@
-"""``thidua recover``, which takes an empty machine to a working site."""
+"""``thidua recover``, which brings back a lost log, its keys or its settings."""

@@ -30,7 +30,7 @@ from thidua.log import read_entry
 from thidua.tlog._log_keys import read_log_keys
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Sequence
     from datetime import datetime
     from pathlib import Path
 
@@ -80,12 +80,13 @@ class UnclearHistoryError(RejectError):
         "Nothing was written. Ask the authority which system was used last, and run the command again with its backup as BACKUP.",
     )
 
-    def __init__(self, histories: Sequence[History]) -> None:
+    def __init__(self, histories: Sequence[History], damaged: Sequence[Damaged]) -> None:
         fault = both(
             "Các bản sao lưu chứa những lịch sử khác nhau của sổ, không rõ lịch sử nào đang dùng",
             "The backups hold different histories of the log, and it is unclear which one is current",
         )
-        lines = (concat("  ", describe_backup(one.backups[0])) for one in histories)
+        described = [describe_backup(one.backups[0]) for one in histories]
+        lines = (concat("  ", line) for line in (*described, *map(describe_damage, damaged)))
         super().__init__(join("\n", (concat(fault, ":"), *lines)))
 
 
@@ -94,8 +95,9 @@ class Choice:
     """
     A verified backup in ``folder``, and what was passed over.
 
-    ``damaged`` lists the backups that may have more entries but cannot be used. ``superseded`` has the longest
-    backup of each history that an earlier restore gave up.
+    ``leaves`` are the hashes of its entries. ``damaged`` lists the backups that cannot be used, and are not proven to
+    be a beginning of this one. ``superseded`` has the longest backup of each history that an earlier restore gave
+    up, and ``unreadable`` the folders that could not be searched.
     """
 
     backup: Backup
@@ -105,6 +107,8 @@ class Choice:
     has_former_key: bool
     damaged: tuple[Damaged, ...]
     superseded: tuple[Backup, ...]
+    unreadable: tuple[str, ...]
+    leaves: Sequence[bytes]
 
 
 def describe_backup(backup: Backup) -> str:
@@ -122,6 +126,12 @@ def describe_damage(damaged: Damaged) -> str:
     return concat(f"{damaged.name}: ", both("HỎNG", "DAMAGED"), ": ", damaged.fault)
 
 
+def describe_unreadable(name: str) -> str:
+    return concat(
+        f"{name}: ", both("không mở được, nên bỏ qua", "cannot be read, and was passed over")
+    )
+
+
 def choose_backup(
     source: Source, place: object, keys: KeysCopy, trust: BackupTrust, scratch: Path, now: datetime
 ) -> Choice:
@@ -129,6 +139,8 @@ def choose_backup(
     note(both("Đang đọc các bản sao lưu…", "Reading the backups…"))
     backups, unreadable = _read_backups(source, keys)
     if not backups and not unreadable:
+        for name in source.unreadable:
+            note(describe_unreadable(name))
         raise NoBackupError(place, keys.origin)
     histories, damaged = read_histories(source, backups, scratch, now)
     damaged += unreadable
@@ -139,7 +151,7 @@ def choose_backup(
     choose_log_keys(trust.log_keys, trust.policy.root_spki, claims, None)
     history = current_history(histories)
     if history is None:
-        raise UnclearHistoryError(histories)
+        raise UnclearHistoryError(histories, damaged)
     superseded = tuple(other.backups[0] for other in histories if other is not history)
     for backup in history.backups:
         note(both(f"Đang kiểm tra {backup.name}…", f"Verifying {backup.name}…"))
@@ -148,24 +160,22 @@ def choose_backup(
             backup_trust = trust_backup(folder, keys.home, keys.policy_file)
             has_root_key = _verify(folder, backup_trust, keys)
         except _FAILURES as fault:
-            damaged.append(Damaged(backup.name, backup.position, fault))
+            damaged.append(Damaged(backup.name, fault, backup.end, history.unsealed_of(backup)))
             continue
         last = read_entry(*next(history.entries(backup.position - 1)))
-        longer = tuple(_longer_than(backup, damaged))
+        leaves = history.leaves[: backup.position]
         return Choice(
             backup,
             folder,
             from_ms(last.rx_ms),
             has_root_key,
             backup_trust.is_former,
-            longer,
+            tuple(one for one in damaged if not one.is_part_of(leaves)),
             superseded,
+            tuple(source.unreadable),
+            leaves,
         )
     raise NoIntactBackupError(damaged)
-
-
-def _longer_than(backup: Backup, damaged: Iterable[Damaged]) -> Iterable[Damaged]:
-    return (one for one in damaged if one.position is None or one.position > backup.position)
 
 
 def _read_backups(source: Source, keys: KeysCopy) -> tuple[list[Backup], list[Damaged]]:
@@ -177,7 +187,7 @@ def _read_backups(source: Source, keys: KeysCopy) -> tuple[list[Backup], list[Da
         try:
             manifest = source.read_manifest(name)
         except DAMAGE as fault:
-            unreadable.append(Damaged(name, None, fault))
+            unreadable.append(Damaged(name, fault))
             continue
         # A log that was founded again may have the name of the one that it replaced.
         records = {one.sha256 for one in manifest.files if one.path == f"{CONFIGURATION}/{RECORD}"}

@@ -1,39 +1,40 @@
-"""``thidua recover``: the command that takes an empty machine to a working site, or rehearses that."""
+"""``thidua recover``: the command that brings back whatever a machine lacks of its log, keys and settings, or rehearses that."""
 
 from __future__ import annotations
 
 import os
-from contextlib import ExitStack, closing
-from dataclasses import dataclass
+import shlex
+from contextlib import ExitStack
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from services.tools.backup.backup_trust import trust_commit_point
-from services.tools.backup.bucket_copy import BackupBucket
-from services.tools.backup.create import CONFIGURATION
 from services.tools.backup.manifest import SETTINGS_COPY
 from services.tools.backup.restore import AcceptFormerKey, Reason
-from services.tools.backup.retention import BackupName, oldest_first
-from services.tools.backup.scratch import scratch_folder
-from services.tools.caretaker.backup_folder import BackupFolder
-from services.tools.caretaker.backup_settings import BackupScheduleSettings
-from services.tools.operations.health.reaching import reach
+from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.keys.log_key_trust import FormerKeyError
+from services.tools.operations.keys.root_key import ROOT_KEY_FILE
 from services.tools.operations.log.log_commands import PolicyFile, exit_on_error
-from services.tools.operations.recovery.committed_log import configured_commit_point
 from services.tools.operations.recovery.restore_log import validate_reason
+from services.tools.operations.stores.scratch import scratch_folder
+from services.tools.operations.suggestions import FOLDER, with_commands
 from services.tools.recover import steps
-from services.tools.recover.choice import NoBackupError, choose_backup
-from services.tools.recover.keys_copy import open_keys
-from services.tools.recover.plan import Plan
-from services.tools.recover.site_settings import SiteSettings, choose_settings
-from services.tools.recover.sites import ComposeSite, ServedSite, stop_rehearsal, trust_certificates
-from services.tools.recover.sources import BucketSource, FolderSource, is_backup
+from services.tools.recover.findings import Findings, read_files, read_redis
+from services.tools.recover.keys_copy import KeysCopy, is_keys_copy, open_keys
+from services.tools.recover.own_log import InstalledError, verify_own_log
+from services.tools.recover.planning import Request, choose_vault_backup, make_plan
+from services.tools.recover.site_settings import choose_settings
+from services.tools.recover.sites import (
+    BackupFolders,
+    ComposeSite,
+    ServedSite,
+    stop_rehearsal,
+    trust_certificates,
+)
 from services.tools.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
 from services.tools.serve.data_folder import DataFolder
-from services.tools.vault.backup import read_vault_backup
 from thidua._language import both, concat
 from thidua._temporary import temporary_folder
 from thidua.cli._help import command_help
@@ -44,9 +45,8 @@ from thidua.errors import RejectError
 from thidua.tlog.faults import ArchiveFaultError
 
 if TYPE_CHECKING:
-    from services.tools.backup.backup_trust import BackupTrust
-    from services.tools.recover.choice import Choice
-    from services.tools.recover.keys_copy import KeysCopy
+    from services.tools.recover.plan import Plan
+    from services.tools.recover.site_settings import SiteSettings
     from services.tools.recover.sites import Site
 
 _BUCKETS: Final = {
@@ -54,33 +54,30 @@ _BUCKETS: Final = {
     "THIDUA_COMMIT_POINT_URL": "commit_point_url",
 }
 """The settings that lead to a log's other copies, and the secrets that hold them."""
-_EXAMPLE_SETTINGS: Final = Path("/deploy/.env.example")
 
 
-class NoSourceError(RejectError):
-    """Neither the command nor the copy of the keys says where the backups are."""
+class KeysNeededError(RejectError):
+    """The machine lacks keys, and the command names no copy of them."""
 
-    remedy = both(
-        "Chưa ghi gì. Hãy nêu thư mục chứa các bản sao lưu sau thư mục khóa.",
-        "Nothing was written. Name the folder of the backups after that of the keys.",
-    )
-
-    def __init__(self) -> None:
-        super().__init__(
-            both("bản sao khóa không nêu kho S3 nào", "the copy of the keys names no bucket")
+    def __init__(self, site: Site) -> None:
+        super().__init__(both("Máy này thiếu khóa của sổ.", "This machine lacks the log's keys."))
+        advice = both(
+            f"Chưa ghi gì. Hãy nêu bản sao khóa thay cho {FOLDER}, và sau đó thư mục sao lưu nếu sổ cũng mất:",
+            f"Nothing was written. Give your copy of the keys as {FOLDER}, and after it the backups' folder if the log is lost too:",
         )
+        self.remedy = with_commands(advice, f"{site.admin} recover {FOLDER}")
 
 
 class LossNotAcceptedError(ArchiveFaultError):
-    """The longest backup is damaged, and nobody was asked about the previous one."""
+    """A damaged backup may have entries that the best intact one lacks."""
 
-    remedy = both(
-        "Chưa ghi gì. Muốn dùng bản trước đó, hãy chạy lại không có --yes, hoặc nêu chính bản đó làm BACKUP.",
-        "Nothing was written. To use the previous backup, run the command without --yes, or name that one as BACKUP.",
-    )
-
-    def __init__(self) -> None:
+    def __init__(self, intact: str) -> None:
         super().__init__("", "", "")
+        advice = both(
+            "Chưa ghi gì. Hãy tìm bản nguyên vẹn của bản hỏng ở nơi khác. Nếu không có, chạy lại lệnh và nêu bản sau làm BACKUP:",
+            "Nothing was written. Look for an intact copy of it elsewhere. If there is none, run the command again with this as BACKUP:",
+        )
+        self.remedy = with_commands(advice, shlex.quote(intact))
 
     def __str__(self) -> str:
         return both("Có bản sao lưu bị hỏng.", "A backup is damaged.")
@@ -88,32 +85,34 @@ class LossNotAcceptedError(ArchiveFaultError):
 
 @command_help(
     """
-    Khôi phục sổ trên máy trống từ khóa và bản sao lưu.
+    Lấy lại sổ, khóa hoặc thiết lập đã mất.
 
-    Lệnh chọn bản sao lưu có nhiều mục nhất, kiểm tra, cho xem kế hoạch rồi hỏi một lần. Lệnh không ghi đè sổ
-    nào, và chạy lại được nếu bị gián đoạn. Với Compose, chạy deploy/admin recover.
+    Lệnh xem máy còn những gì, kiểm tra, cho xem kế hoạch rồi hỏi một lần. Lệnh không thay sổ có mục mà bản sao
+    lưu không có, và chạy lại được nếu bị gián đoạn. Với Compose, chạy deploy/admin recover.
     """,
     examples=[
+        "thidua recover",
         "thidua recover /mnt/usb/khoa-2026-11-25 /mnt/nas",
         "thidua recover /mnt/usb/khoa-2026-11-25 --rehearse",
     ],
 )
 def recover(
     keys: Annotated[
-        Path,
+        Path | None,
         typer.Argument(
             help=both(
-                "Bản sao khóa, có hoặc không mã hóa.", "The copy of the keys, encrypted or not."
+                "Bản sao khóa, có hoặc không mã hóa. Mặc định: khóa trên máy.",
+                "The copy of the keys, encrypted or not. Default: the machine's keys.",
             ),
             show_default=False,
         ),
-    ],
+    ] = None,
     backup: Annotated[
         str | None,
         typer.Argument(
             help=both(
-                "Một bản sao lưu, thư mục chứa nhiều bản, hoặc tên một bản trong kho S3. Mặc định: kho S3 ghi trong bản sao khóa.",
-                "One backup, a folder of them, or a name in the bucket. Default: the bucket that the copy names.",
+                "Một bản sao lưu, thư mục chứa nhiều bản, hoặc tên một bản trong kho S3. Mặc định: thư mục sao lưu và kho S3 của hệ thống.",
+                "One backup, a folder of them, or a name in the bucket. Default: the installation's folder and bucket.",
             ),
             show_default=False,
         ),
@@ -176,17 +175,17 @@ def recover(
         ),
     ] = False,
     accept_former_key: AcceptFormerKey = False,
-    reason: Reason = "Khôi phục trên máy mới",
+    reason: Reason = "Khôi phục sau khi mất dữ liệu của máy chủ",
     policy: PolicyFile = None,
     data: Data = DEFAULT_DATA,
     exchange: Annotated[Path | None, typer.Option(hidden=True)] = None,
     rehearsal_redis: Annotated[str | None, typer.Option(hidden=True)] = None,
 ) -> None:
     """
-    Recover the log on an empty machine from keys and backups.
+    Bring back a lost log, its keys or its settings.
 
-    The command chooses the backup with the most entries, verifies it, shows its plan and asks once. It overwrites
-    no log, and can be run again after an interruption. With Compose, run deploy/admin recover.
+    The command looks at what the machine has, verifies it, shows its plan and asks once. It replaces no log with
+    entries that the backup lacks, and can be run again after an interruption. With Compose, run deploy/admin recover.
     """
     interrupt_on_signals()
     site: Site = (
@@ -194,49 +193,91 @@ def recover(
     )
     with exit_on_error(), ExitStack() as stack:
         consent = steps.Consent(validate_reason(reason), accept_loss, accept_former_key)
-        interrupted = None if rehearse else steps.read_interrupted(site)
-        folder = keys.parent if keys.is_file() else keys
-        copy = stack.enter_context(open_keys(folder, policy))
+        named, backup = _sort_paths(site, keys, backup)
+        findings = Findings() if rehearse else _look_at(site)
+        if findings.is_whole and findings.settings is not None and not (backup or vault):
+            _leave_as_it_is(site)
+            return
+        copy = _open_keys(stack, site, named, policy, is_rehearsal=rehearse)
         if exchange or rehearsal_redis:
             trust_certificates(copy)
-        vault = vault and _choose_vault_backup(vault)
-        beside = folder.absolute().parent / SETTINGS_COPY
-        # Without Compose, each backup has the settings, and is newer than the copy of the keys.
-        if exchange and not beside.is_file():
-            beside = copy.folder / SETTINGS_COPY
+        beside = (named or site.secrets).absolute().parent / SETTINGS_COPY
         own = choose_settings(None if rehearse else site, settings, beside)
+        # The settings in the copy may be the only ones that name the backups' folder.
+        leading = own if own.name else choose_settings(None, None, copy.folder / SETTINGS_COPY)
         if not rehearse:
-            site.check(own)
+            site.check(leading)
             copy.check_fits(site.secrets)
         scratch = stack.enter_context(
             scratch_folder("thidua-recover-", Path(temporary_folder()), stop_rehearsal)
         )
-        if interrupted is not None:
-            steps.resume(site, copy, own, interrupted, vault)
-            return
-        _set_environment(copy, own, is_alone=rehearse or not exchange)
-        request = _Request(
-            copy, backup, own, vault, rehearse or not without_root_key, is_compose=bool(exchange)
+        is_elsewhere = rehearse and named is not None
+        folders = BackupFolders(None, None, None) if is_elsewhere else site.backup_folders(leading)
+        _set_environment(copy, leading, is_alone=rehearse or not exchange)
+        request = Request(
+            keys=copy,
+            backup=backup,
+            settings=own,
+            vault=vault and choose_vault_backup(vault),
+            may_use_root_key=rehearse or not without_root_key,
+            is_compose=bool(exchange),
+            is_rehearsal=rehearse,
+            findings=findings,
+            own_log=None if rehearse else verify_own_log(site.stores, findings, copy),
+            folders=folders,
+            has_vault=not rehearse and site.stores.vault.exists(),
         )
-        plan = _make_plan(request, scratch)
-        _show(plan, consent, is_rehearsal=rehearse)
+        plan = make_plan(request, scratch)
         if rehearse:
+            _show(plan, consent, is_rehearsal=True)
             steps.rehearse(copy, plan, consent, scratch, rehearsal_redis)
-        else:
-            _ask(plan, consent, yes=yes)
-            steps.recover_site(site, copy, plan, consent)
+        elif _agree_on(plan, site, consent, yes=yes, has_named_backup=backup is not None):
+            steps.Recovery(site, copy, named, plan, consent, request.own_log, scratch).run()
     if rehearse:
         _end_rehearsal(plan)
 
 
-@dataclass(frozen=True, slots=True)
-class _Request:
-    keys: KeysCopy
-    backup: str | None
-    settings: SiteSettings
-    vault: Path | None
-    may_use_root_key: bool
-    is_compose: bool
+def _sort_paths(
+    site: Site, first: Path | None, second: str | None
+) -> tuple[Path | None, str | None]:
+    """Return the copy of the keys and the backup. On a machine that has its keys, a single path may be either."""
+    if first is None:
+        return None, None
+    folder = first.parent if first.is_file() else first
+    if second is None and (site.stores.home / RECORD).exists() and not is_keys_copy(folder):
+        return None, str(first)
+    return folder.absolute(), second
+
+
+def _look_at(site: Site) -> Findings:
+    findings = read_files(site)
+    with site.asking_redis() as answers:
+        if answers:
+            return replace(findings, redis=read_redis(site, findings.sealed))
+    return findings
+
+
+def _open_keys(
+    stack: ExitStack, site: Site, named: Path | None, policy: Path | None, *, is_rehearsal: bool
+) -> KeysCopy:
+    if named is not None:
+        copy = stack.enter_context(open_keys(named, policy))
+        if is_rehearsal:
+            return copy
+        return replace(copy, machines_root_key=site.stores.home / "keys" / ROOT_KEY_FILE)
+    if read_files(site).missing_keys:
+        raise KeysNeededError(site)
+    return KeysCopy(site.secrets, policy)
+
+
+def _leave_as_it_is(site: Site) -> None:
+    echo(
+        both(
+            "Máy này có đủ sổ, khóa và thiết lập, nên không cần khôi phục.",
+            "This machine has its log, keys and settings, so nothing needs recovering.",
+        )
+    )
+    site.finish(None, can_start=True)
 
 
 def _set_environment(keys: KeysCopy, settings: SiteSettings, *, is_alone: bool) -> None:
@@ -254,74 +295,6 @@ def _set_environment(keys: KeysCopy, settings: SiteSettings, *, is_alone: bool) 
             os.environ[f"{name}_FILE"] = file
 
 
-class NoVaultBackupError(RejectError):
-    """The folder that ``--vault`` names has no backup."""
-
-    remedy = both(
-        "Kho chưa có họ tên nào thì không được sao lưu; khi đó hãy bỏ --vault. Chưa ghi gì.",
-        "A vault without any name has no backups; if so, leave out --vault. Nothing was written.",
-    )
-
-    def __init__(self, folder: Path) -> None:
-        fault = both(
-            "không có bản sao lưu nào của kho dữ liệu cá nhân", "has no backup of the vault"
-        )
-        super().__init__(concat(f"{folder}: ", fault))
-
-
-def _choose_vault_backup(given: Path) -> Path:
-    """Return the vault's backup, or the newest in a folder of them, once it has passed its check."""
-    names = [] if is_backup(given) else oldest_first(BackupFolder(given).names(), WallClock().now())
-    if not names and not is_backup(given):
-        raise NoVaultBackupError(given)
-    backup = given / str(names[-1]) if names else given
-    read_vault_backup(backup)
-    return backup
-
-
-def _make_plan(request: _Request, scratch: Path) -> Plan:
-    keys = request.keys
-    with configured_commit_point(keys.origin) as commit_point:
-        trust = trust_commit_point(keys.policy, keys.home, commit_point)
-    has_bucket = BackupScheduleSettings.from_environment().bucket_address is not None
-    choice = None
-    if request.backup is not None or has_bucket or commit_point is None:
-        choice = _choose(request, trust, scratch)
-    settings = request.settings
-    if settings.name is None and choice is not None and not request.is_compose:
-        settings = choose_settings(None, None, choice.folder / CONFIGURATION / "settings.env")
-    has_root_key = keys.root_key.exists() if choice is None else choice.has_root_key
-    return Plan(
-        origin=keys.origin,
-        fingerprint=trust.fingerprint,
-        choice=choice,
-        commit_point=None if commit_point is None else str(commit_point.bucket.address),
-        witnesses=tuple(sorted(trust.policy.witnesses)),
-        settings=settings,
-        usual_settings=SiteSettings.read(_EXAMPLE_SETTINGS).values if request.is_compose else {},
-        vault=request.vault,
-        uses_root_key=request.may_use_root_key and has_root_key,
-    )
-
-
-def _choose(request: _Request, trust: BackupTrust, scratch: Path) -> Choice:
-    keys = request.keys
-    now = WallClock().now()
-    named = None
-    if request.backup is not None:
-        folder = Path(request.backup).expanduser().absolute()
-        if reach(folder, folder.is_dir):
-            return choose_backup(FolderSource(folder), folder, keys, trust, scratch, now)
-        if (named := BackupName.parse(request.backup)) is None:
-            raise NoBackupError(folder, keys.origin)
-    address = BackupScheduleSettings.from_environment().bucket_address
-    if address is None:
-        raise NoSourceError
-    with closing(BackupBucket(address)) as bucket:
-        source = BucketSource(bucket, scratch, named)
-        return choose_backup(source, address, keys, trust, scratch, now)
-
-
 def _show(plan: Plan, consent: steps.Consent, *, is_rehearsal: bool) -> None:
     lines = [*plan.describe(WallClock().now())]
     heading = both("KHÔI PHỤC THỬ", "REHEARSAL")
@@ -330,19 +303,42 @@ def _show(plan: Plan, consent: steps.Consent, *, is_rehearsal: bool) -> None:
         lines += plan.describe_installation()
     for line in ("", heading, *lines):
         echo(line)
-    if plan.choice and plan.choice.has_former_key and not consent.former_key:
+    if plan.restores and plan.choice and plan.choice.has_former_key and not consent.former_key:
         raise FormerKeyError(Path(plan.choice.backup.name))
 
 
-def _ask(plan: Plan, consent: steps.Consent, *, yes: bool) -> None:
-    if yes:
-        if plan.loss and not consent.loss:
-            raise LossNotAcceptedError
-        return
+def _agree_on(
+    plan: Plan, site: Site, consent: steps.Consent, *, yes: bool, has_named_backup: bool
+) -> bool:
+    """Show the plan and ask, unless it only finishes an earlier run. Return whether there is anything to do."""
+    found = plan.findings
+    if found.mark is not None and not plan.may_lose and not found.missing_keys:
+        echo(
+            both(
+                "Lần chạy trước đã khôi phục xong sổ; chỉ làm nốt các bước còn lại.",
+                "The previous run has restored the log; only the remaining steps are taken.",
+            )
+        )
+        return True
+    lacks_settings = found.settings is None and plan.settings.name is not None
+    if found.is_whole and not (plan.restores or lacks_settings or plan.vault):
+        if has_named_backup:
+            why = both(
+                f"đến mục {found.end}, và bản sao lưu không nối tiếp sổ đó",
+                f"to entry {found.end}, which the backup does not continue",
+            )
+            raise InstalledError(site.archive, why)
+        _leave_as_it_is(site)
+        return False
+    _show(plan, consent, is_rehearsal=False)
+    if plan.choice and plan.loss and not consent.loss:
+        raise LossNotAcceptedError(plan.choice.backup.name)
     question = both("Khôi phục theo kế hoạch này?", "Recover by this plan?")
-    if not typer.confirm(localised(concat(question, " (y: ", both("có", "yes"), ")")), err=True):
+    prompt = localised(concat(question, " (y: ", both("có", "yes"), ")"))
+    if not (yes or typer.confirm(prompt, err=True)):
         echo(both("Chưa ghi gì.", "Nothing was written."))
         raise typer.Exit(1)
+    return True
 
 
 def _end_rehearsal(plan: Plan) -> None:

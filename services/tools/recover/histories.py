@@ -14,6 +14,7 @@ from tempfile import mkdtemp
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.archive.restores import announced_positions
+from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import ARCHIVE, MANIFEST, InvalidBackupError, check_paths
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import parse_snapshot
@@ -32,7 +33,7 @@ if TYPE_CHECKING:
     from services.tools.backup.manifest import Manifest
     from services.tools.recover.sources import Source
 
-DAMAGE: Final = (ArchiveFaultError, ArchiveUnreadableError, EntryError)
+DAMAGE: Final = (ArchiveFaultError, ArchiveUnreadableError, EntryError, PermissionError)
 
 
 class Backup(NamedTuple):
@@ -44,16 +45,34 @@ class Backup(NamedTuple):
         return self.manifest.log.position
 
     @property
+    def end(self) -> LogEnd:
+        return LogEnd.of_backup(self.manifest)
+
+    @property
     def made(self) -> datetime:
         return parse_instant(self.manifest.made)
 
 
 class Damaged(NamedTuple):
-    """A backup that cannot be used. ``position`` is the last entry that it claims to have, if that can be read."""
+    """A backup that cannot be used, with the ``end`` of its log and its ``unsealed`` entries as far as they can be read."""
 
     name: str
-    position: int | None
     fault: Exception
+    end: LogEnd | None = None
+    unsealed: Sequence[bytes] = ()
+
+    def is_part_of(self, leaves: Sequence[bytes]) -> bool:
+        """Return whether it is proven that the log with these *leaves* has every entry of this backup."""
+        return self.end is not None and begins_with(leaves, self.end, self.unsealed)
+
+
+def begins_with(leaves: Sequence[bytes], end: LogEnd, unsealed: Sequence[bytes]) -> bool:
+    """Return whether the log with these *leaves* begins with the one that has this *end* and these *unsealed* entries."""
+    if end.position > len(leaves):
+        return False
+    if list(leaves[end.sealed : end.position]) != list(map(leaf_hash, unsealed)):
+        return False
+    return root_of(list(leaves[: end.sealed])).hex() == end.root
 
 
 @dataclass(slots=True)
@@ -73,11 +92,10 @@ class History:
         unsealed = islice(enumerate(self.unsealed, size + 1), max(0, after - size), None)
         return chain(self.archive.entries(min(after, size)), unsealed)
 
-    def begins_with(self, backup: Backup, unsealed: Sequence[bytes]) -> bool:
-        log = backup.manifest.log
-        if self.leaves[log.sealed : log.position] != list(map(leaf_hash, unsealed)):
-            return False
-        return root_of(self.leaves[: log.sealed]).hex() == log.root
+    def unsealed_of(self, backup: Backup) -> list[bytes]:
+        """Return the entries that one of ``backups`` has beyond its archive."""
+        end = backup.end
+        return [raw for _, raw in islice(self.entries(end.sealed), end.position - end.sealed)]
 
     def supersedes(self, other: History) -> bool:
         """Return whether this history records a restore to where the two part, and the *other* none since."""
@@ -99,14 +117,15 @@ def read_histories(
     histories: list[History] = []
     damaged = []
     for backup in sorted(backups, key=preference, reverse=True):
+        unsealed: Sequence[bytes] = ()
         try:
             unsealed = _read_unsealed(source, backup)
-            continuing = [one for one in histories if one.begins_with(backup, unsealed)]
+            continuing = [one for one in histories if begins_with(one.leaves, backup.end, unsealed)]
             if not continuing:
                 continuing = [History(_copy_archive(source, backup, scratch), unsealed)]
                 histories += continuing
         except DAMAGE as fault:
-            damaged.append(Damaged(backup.name, backup.position, fault))
+            damaged.append(Damaged(backup.name, fault, backup.end, unsealed))
             continue
         for history in continuing:
             history.backups.append(backup)

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.tools.backup.added_files import list_own_files
-from services.tools.backup.encrypted_keys import ENCRYPTED_KEYS, open_keys_copy
+from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.backup.key_checks import find_genesis_folder
 from services.tools.backup.manifest import (
     MANIFEST,
@@ -18,8 +18,10 @@ from services.tools.backup.manifest import (
     read_keys_manifest,
 )
 from services.tools.backup.restore_files import copy_file
-from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION, GenesisRecord
+from services.tools.operations.founding.founding_record import ONLY_ON_THIS_MACHINE, GenesisRecord
 from services.tools.operations.founding.new_log import PRIVATE, RECORD
+from services.tools.operations.keys.encrypted_copy import ENCRYPTED_KEYS
+from services.tools.operations.keys.root_key import ROOT_KEY_FILE
 from services.tools.operations.log.log_commands import load_trust_policy
 from services.tools.operations.provisioning.secret_mounts import MOUNTS
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
@@ -74,6 +76,8 @@ class KeysCopy:
 
     folder: Path
     given_policy: Path | None = None
+    machines_root_key: Path | None = None
+    """The file that is used if the copy was made without the root key."""
 
     @property
     def home(self) -> Path:
@@ -85,7 +89,8 @@ class KeysCopy:
 
     @property
     def root_key(self) -> Path:
-        return self.home / "keys" / "root.pem"
+        own = self.home / "keys" / ROOT_KEY_FILE
+        return own if own.exists() else self.machines_root_key or own
 
     @property
     def policy_file(self) -> Path | None:
@@ -134,7 +139,7 @@ class KeysCopy:
                 MOUNTS
             )
             is_root_key = path.is_relative_to(self.home) and path.match("root*.pem")
-            if not is_derived and not is_root_key and path.name != FOLDER_CONFIRMATION:
+            if not is_derived and not is_root_key and path.name not in ONLY_ON_THIS_MACHINE:
                 yield path, prefix / relative
 
 
@@ -144,10 +149,14 @@ def _mode_of(relative: Path) -> int:
     return 0o644 if is_public else PRIVATE
 
 
+def is_keys_copy(folder: Path) -> bool:
+    return (folder / ENCRYPTED_KEYS).exists() or (find_genesis_folder(folder) / RECORD).exists()
+
+
 @contextmanager
 def open_keys(given: Path, policy: Path | None) -> Iterator[KeysCopy]:
     """Check a copy of the keys, and yield it in plain form. Raises :class:`NoKeysError`."""
-    if not (given / ENCRYPTED_KEYS).exists() and not (find_genesis_folder(given) / RECORD).exists():
+    if not is_keys_copy(given):
         raise NoKeysError(given)
     with open_keys_copy(given) as folder:
         # A folder of secrets that was copied by hand has no manifest, or that of an older copy.

@@ -2,46 +2,79 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+import shlex
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal, Self
 
-from pydantic import BaseModel
+from pydantic import BaseModel, ValidationError
 
 from thidua._language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from pathlib import Path
 
     from services.tools.recover.site_settings import SiteSettings
     from services.tools.recover.sites import Site
 
-_BACKUP_FOLDERS: Final = ("THIDUA_BACKUPS", "THIDUA_BACKUP_DIR")
-
 
 class Outcome(BaseModel):
-    """What a restore has done. The defaults are safe for one whose result was lost in an interruption."""
+    """What a recovery has done so far. The defaults are safe for a restore whose result was lost in an interruption."""
 
     since: str
-    """When the backup was made, as the operator reads it."""
+    """The time from which entries may be lost, as the operator reads it."""
+    stage: Literal["restoring", "restored", "starting"] = "starting"
+    is_new_machine: bool = True
+    has_older_addresses: bool = True
+    """Whether the mail addresses are those of a backup."""
     may_have_lost: bool = True
     announced: bool | None = None
     former_key: bool = False
     can_start: bool = True
 
+    @classmethod
+    def read(cls, path: Path) -> Self | None:
+        try:
+            return cls.model_validate_json(path.read_bytes())
+        except FileNotFoundError:
+            return None
+        except ValidationError:
+            return cls(since="?", stage="restoring")
+
+
+@dataclass(frozen=True, slots=True)
+class Surroundings:
+    """
+    What the recovered installation has beside its log.
+
+    ``unconfirmed_folder`` is a backup folder outside the data that is not known to be on other hardware, and
+    ``unconfirmed_keys`` a copy of the keys that the status will ask about.
+    """
+
+    has_vault: bool
+    keeps_backups_elsewhere: bool
+    unconfirmed_folder: str | None
+    unconfirmed_keys: str | None
+
 
 def describe_next_steps(
-    site: Site, settings: SiteSettings, outcome: Outcome, *, has_vault: bool
+    site: Site, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
 ) -> Iterator[str]:
-    steps = [
-        *_before_opening(site, settings, outcome),
-        *_afterwards(site, settings, has_vault=has_vault),
-    ]
-    yield both("VIỆC CẦN LÀM TIẾP", "WHAT REMAINS TO DO")
+    steps = [*_before_opening(site, settings, outcome), *_afterwards(site, outcome, surroundings)]
+    if not outcome.may_have_lost:
+        yield both(
+            "Sổ không mất mục nào, nên không ai phải gửi lại.",
+            "No entry was lost, so nobody resends.",
+        )
+    if steps:
+        yield both("VIỆC CẦN LÀM TIẾP", "WHAT REMAINS TO DO")
     for number, step in enumerate(steps, 1):
         yield concat(f"{number}. ", step)
-    yield both(
-        "Chi tiết: docs/vi/mat-may.md, mục Sau khi khôi phục.",
-        "Details: docs/backup.md, After a restore.",
-    )
+    if outcome.may_have_lost:
+        yield both(
+            "Chi tiết: docs/vi/mat-may.md, mục Sau khi khôi phục.",
+            "Details: docs/backup.md, After a restore.",
+        )
 
 
 def _before_opening(site: Site, settings: SiteSettings, outcome: Outcome) -> Iterator[str]:
@@ -53,10 +86,11 @@ def _before_opening(site: Site, settings: SiteSettings, outcome: Outcome) -> Ite
     if not outcome.can_start or not site.is_started:
         yield concat(both("Khởi động", "Start the system"), f": {site.start}")
     if not outcome.may_have_lost:
-        yield both(
-            "Sổ không mất mục nào, nên không ai phải gửi lại. Chỉ cần làm lại việc xóa, hủy đăng ký địa chỉ thư sau lần sao lưu cuối.",
-            "No entry was lost, so nobody resends. Only repeat the erasures and unsubscriptions of mail addresses since the last backup.",
-        )
+        if outcome.has_older_addresses:
+            yield both(
+                "Làm lại việc xóa, hủy đăng ký địa chỉ thư sau lần sao lưu cuối.",
+                "Repeat the erasures and unsubscriptions of mail addresses since the last backup.",
+            )
         return
     yield _describe_closure(site, settings)
     if not outcome.announced:
@@ -109,28 +143,31 @@ def _describe_opening(site: Site, settings: SiteSettings) -> str:
     )
 
 
-def _afterwards(site: Site, settings: SiteSettings, *, has_vault: bool) -> Iterator[str]:
-    if not has_vault:
+def _afterwards(site: Site, outcome: Outcome, surroundings: Surroundings) -> Iterator[str]:
+    if outcome.is_new_machine and not surroundings.has_vault:
         yield both(
             "Kho dữ liệu cá nhân chưa được khôi phục. Nếu có bản sao lưu của kho, xem mục Khôi phục kho dữ liệu cá nhân.",
             "The vault of personal data was not restored. If you have its backup, see “Restoring the vault”.",
         )
-    folders = [settings.values.get(name, "") for name in _BACKUP_FOLDERS]
-    if folder := next((one for one in folders if one.startswith("/")), None):
+    if folder := surroundings.unconfirmed_folder:
         confirm = f"{site.admin} backups confirm-folder --place"
         yield both(
             f"Bản sao lưu được ghi vào {folder}. Nếu đó là NAS, hãy gắn ổ trước khi khởi động lại, rồi chạy {confirm} NAS",
             f"Backups go to {folder}. If that is a NAS, mount it before the next start, and run {confirm} NAS",
         )
-    else:
+    elif not surroundings.keeps_backups_elsewhere:
         yield both(
-            "Thiết lập không nêu thư mục NAS nào, nên bản sao lưu mới được ghi ngay trên máy này. Nếu không dùng kho S3, xem mục Sao lưu lên NAS.",
-            "The settings name no NAS, so new backups are written on this machine. Unless you use a bucket, see “A folder on other hardware”.",
+            "Bản sao lưu mới chỉ được ghi ngay trên máy này; xem mục Sao lưu lên NAS.",
+            "New backups are written only on this machine; see “A folder on other hardware”.",
         )
-    yield both(
-        f"Chạy {site.admin} status, và làm theo từng lưu ý. Máy mới chưa biết bản sao khóa vừa dùng; xem mục Ghi nhận lại bản sao khóa.",
-        f"Run {site.admin} status, and act on each warning. This machine does not know your copy of the keys yet; see “Confirming the copy of the keys”.",
-    )
+    if keys := surroundings.unconfirmed_keys:
+        confirm = f"{site.admin} backups confirm-copy {shlex.quote(keys)} --place"
+        yield both(
+            f"Ghi nhận nơi cất bản sao khóa vừa dùng: {confirm} 'NƠI CẤT'",
+            f"Record where you keep this copy of the keys: {confirm} 'WHERE IT IS'",
+        )
+    if not outcome.is_new_machine:
+        return
     if not site.is_started:
         yield both(
             "Cho hệ thống tự chạy khi bật máy: docs/vi/mot-may.md, mục Tự chạy khi bật máy.",

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
 
     from services.tools.recover.sites import Site
 
+_MOST_BYTES: Final = 1 << 20
 _CLOSING_COMMENT: Final = "# " + both(
     "Sau khi khôi phục: xóa dòng sau để mở trang.",
     "After the recovery: delete the next line to open the site.",
@@ -40,6 +41,10 @@ class SiteSettings:
 
     @classmethod
     def read(cls, path: Path) -> Self:
+        if path.stat().st_size > _MOST_BYTES:
+            raise SettingsFileError(
+                path, both("quá lớn, không phải tệp thiết lập", "is too large for a settings file")
+            )
         try:
             return cls(str(path), path.read_text(encoding="utf-8-sig"))
         except UnicodeDecodeError:

@@ -3,25 +3,29 @@
 from __future__ import annotations
 
 import shlex
-import time
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
 from services.reporting.database import sqlite_url
 from services.tools.backup.unfinished_restore import RECOVERY_MARK
+from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.provisioning.private_files import write_private_file
+from services.tools.operations.stores.store_address import is_bundled
 from services.tools.recover.site_settings import SettingsFileError, SiteSettings
+from services.tools.repair.redis_files import check_redis_files
+from services.tools.repair.start import repair_or_stop
+from services.tools.repair.stores import Stores
+from services.tools.runtime.compose_host import ComposeHost
 from services.tools.serve.children import kill_orphans
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.deployment import deployment
-from services.tools.serve.settings import service_environment
+from services.tools.serve.settings import backup_folders, repair_environment, service_environment
 from services.tools.serve.site_address import CERTIFICATE, LISTEN
 from thidua._language import Bilingual, both, concat
 from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
-from thidua.errors import StopError
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.tlog.writing import write_whole
 
@@ -33,12 +37,22 @@ if TYPE_CHECKING:
 
 _RESTART_SERVE: Final = Bilingual("khởi động lại thidua serve", "restart thidua serve")
 _RESTART_COMPOSE: Final = Bilingual("chạy make up", "run make up")
-_POLL_SECONDS: Final = 0.2
 _CERTIFICATES: Final = "store_authorities.pem"
+
+
+class BackupFolders(NamedTuple):
+    """Where an installation keeps all its backups, its scheduled ones and the vault's. ``None`` is out of reach."""
+
+    all: Path | None
+    scheduled: Path | None
+    vault: Path | None
 
 
 class Site(Protocol):
     """An installation. ``admin`` and ``start`` are commands as its operator types them."""
+
+    @property
+    def stores(self) -> Stores: ...
 
     @property
     def secrets(self) -> Path: ...
@@ -65,6 +79,12 @@ class Site(Protocol):
     def is_started(self) -> bool:
         """Whether the recovery starts the system."""
 
+    @property
+    def may_have_redis_data(self) -> bool:
+        """Whether Redis has files here, or runs elsewhere."""
+
+    def backup_folders(self, settings: SiteSettings) -> BackupFolders: ...
+
     def check(self, settings: SiteSettings) -> None:
         """Raise an error if the log cannot be recovered here with these settings."""
 
@@ -73,13 +93,19 @@ class Site(Protocol):
 
     def write_settings(self, settings: SiteSettings) -> None: ...
 
+    def asking_redis(self) -> AbstractContextManager[bool]:
+        """Start Redis if it may have entries and that changes no key or setting, and yield whether it answers."""
+
+    def locked(self) -> AbstractContextManager[None]:
+        """Keep other commands away."""
+
     def prepared(
         self, keys: KeysCopy, settings: SiteSettings
     ) -> AbstractContextManager[Mapping[str, str]]:
-        """Install the keys and the settings, start the stores, and yield the variables that lead to them."""
+        """Stop the locked system, install the keys and the settings, start the stores, and yield the variables that lead to them."""
 
-    def finish(self, text: str, *, can_start: bool) -> None:
-        """Start the system if that is part of the recovery, print *text*, and remove the recovery's mark."""
+    def finish(self, text: str | None, *, can_start: bool) -> None:
+        """Start the system if that is part of the recovery, print any *text*, and remove the recovery's mark."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,6 +115,10 @@ class ServedSite:
     folder: DataFolder
     is_started: bool = False
     restart: Bilingual = _RESTART_SERVE
+
+    @property
+    def stores(self) -> Stores:
+        return Stores.from_environment(repair_environment(self.folder))
 
     @property
     def secrets(self) -> Path:
@@ -114,6 +144,15 @@ class ServedSite:
     def start(self) -> str:
         return f"thidua serve --data {shlex.quote(str(self.folder.path))}"
 
+    @property
+    def may_have_redis_data(self) -> bool:
+        return _has_redis_files(self.folder.redis_dir)
+
+    def backup_folders(self, settings: SiteSettings) -> BackupFolders:
+        folders = backup_folders(self.folder, settings.values)
+        scheduled = Path(folders["THIDUA_BACKUP_DIR"])
+        return BackupFolders(scheduled, scheduled, Path(folders["THIDUA_VAULT_BACKUP_DIR"]))
+
     def check(self, settings: SiteSettings) -> None:  # noqa: ARG002 - any settings will do
         self.folder.check_is_usable()
 
@@ -125,39 +164,38 @@ class ServedSite:
             write_whole(self.settings_file, settings.text.encode())
 
     @contextmanager
-    def prepared(self, keys: KeysCopy, settings: SiteSettings) -> Iterator[Mapping[str, str]]:
+    def asking_redis(self) -> Iterator[bool]:
+        if not self.may_have_redis_data:
+            yield False
+            return
+        with self.locked(), self._redis():
+            yield True
+
+    @contextmanager
+    def locked(self) -> Iterator[None]:
         with self.folder.lock_exclusively():
             kill_orphans(self.folder.runtime_dir)
-            self.write_settings(settings)
-            keys.install(self.secrets)
-            with deployment(self.folder, note):
-                yield service_environment(self.folder)
+            yield
 
-    def finish(self, text: str, *, can_start: bool) -> None:  # noqa: ARG002 - the operator starts it
-        echo(text)
-        (self.archive / RECOVERY_MARK).unlink()
+    @contextmanager
+    def prepared(self, keys: KeysCopy, settings: SiteSettings) -> Iterator[Mapping[str, str]]:
+        self.write_settings(settings)
+        keys.install(self.secrets)
+        with self._redis():
+            yield service_environment(self.folder)
 
+    def finish(self, text: str | None, *, can_start: bool) -> None:  # noqa: ARG002 - the operator starts it
+        echo(text or concat(both("Khởi động", "Start the system"), f": {self.start}"))
+        (self.archive / RECOVERY_MARK).unlink(missing_ok=True)
 
-class StoresNotStartedError(StopError):
-    """The script on the host could not prepare the secrets or start the stores."""
-
-    remedy = both(
-        "Khắc phục xong, hãy chạy lại lệnh này.", "Correct that, and run this command again."
-    )
-
-    def __init__(self, output: str) -> None:
-        fault = both("Chưa bật được Redis và PostgreSQL", "Redis and PostgreSQL did not start")
-        super().__init__(concat(output.strip(), "\n", fault))
+    def _redis(self) -> AbstractContextManager[object]:
+        repair_or_stop(self.stores, [check_redis_files], note)
+        return deployment(self.folder, note)
 
 
 @dataclass(frozen=True, slots=True)
 class ComposeSite:
-    """
-    The installation as the container ``recovery`` sees it.
-
-    Only ``deploy/recover``, on the host, can start containers. The two exchange files in the folder ``exchange``,
-    so that the root key never leaves this container's memory.
-    """
+    """The installation as the container ``recovery`` sees it. ``deploy/recover`` answers its requests in ``exchange``."""
 
     exchange: Path
     secrets: Path = Path("/secrets")
@@ -169,8 +207,31 @@ class ComposeSite:
     is_started: bool = True
 
     @property
+    def stores(self) -> Stores:
+        return Stores.from_environment({"THIDUA_INSIDE_COMPOSE": "true"})
+
+    @property
     def settings_file(self) -> Path:
         return self.exchange / "installed.env"
+
+    @property
+    def may_have_redis_data(self) -> bool:
+        url_file = self.stores.redis_url_file
+        is_external = url_file.exists() and not is_bundled(self.stores.redis_url)
+        return is_external or _has_redis_files(Path("/redis"))
+
+    @property
+    def _host(self) -> ComposeHost:
+        return ComposeHost(self.exchange)
+
+    def backup_folders(self, settings: SiteSettings) -> BackupFolders:  # noqa: ARG002 - Compose has read them
+        backups = self._host.read("backups")
+        vault = self._host.read("vault-backups")
+        return BackupFolders(
+            Path(backups) if backups else None,
+            Path(backups, "scheduled") if backups else None,
+            Path(vault) if vault else None,
+        )
 
     def check(self, settings: SiteSettings) -> None:
         if "THIDUA_HOSTS" in settings.values:
@@ -180,23 +241,41 @@ class ComposeSite:
             )
             raise SettingsFileError(settings.name, fault)
 
-    def closing_line(self, settings: SiteSettings) -> str | None:
-        profiles = settings.values.get("COMPOSE_PROFILES", "").split(",")
-        return f"TLS_ADDRESS={LOOPBACK}" if "tls" in profiles else None
+    def closing_line(self, settings: SiteSettings) -> str | None:  # noqa: ARG002 - only Compose knows how it reads them
+        services = self._host.read("services")
+        if services is not None and "proxy" not in services.split():
+            return None
+        return f"TLS_ADDRESS={LOOPBACK}"
 
     def write_settings(self, settings: SiteSettings) -> None:
-        self._send("settings.env", settings.text)
+        self._host.send("settings.env", settings.text)
+
+    @contextmanager
+    def asking_redis(self) -> Iterator[bool]:
+        # Without a record, the start of Redis would make the keys of a new log.
+        has_secrets = (self.stores.home / RECORD).exists() and self.stores.redis_url_file.exists()
+        if has_secrets:
+            self._host.ask("start_redis")
+        yield has_secrets
+
+    def locked(self) -> AbstractContextManager[None]:
+        # The script holds the lock from its start.
+        return nullcontext()
 
     @contextmanager
     def prepared(self, keys: KeysCopy, settings: SiteSettings) -> Iterator[Mapping[str, str]]:
+        note(
+            both(
+                "Đang dừng hệ thống, rồi bật Redis và PostgreSQL…",
+                "Stopping the system, then starting Redis and PostgreSQL…",
+            )
+        )
+        self._host.ask("stop")
+        if not (self.secrets / "postgres_password").exists():
+            self._host.ask("delete_database")
         keys.install(self.secrets)
         self.write_settings(settings)
-        note(both("Đang bật Redis và PostgreSQL…", "Starting Redis and PostgreSQL…"))
-        self._send("start-stores", "")
-        while not (self.exchange / "stores-started").exists():
-            if (self.exchange / "stores-failed").exists():
-                raise StoresNotStartedError((self.exchange / "output").read_text(errors="replace"))
-            time.sleep(_POLL_SECONDS)
+        self._host.ask("start_stores")
         names = {
             "THIDUA_REDIS_URL_FILE": "redis_url_operator",
             "THIDUA_DATABASE_URL_FILE": "database_url",
@@ -206,15 +285,15 @@ class ComposeSite:
         }
         yield {variable: str(self.secrets / name) for variable, name in names.items()}
 
-    def finish(self, text: str, *, can_start: bool) -> None:
+    def finish(self, text: str | None, *, can_start: bool) -> None:
         if can_start:
-            self._send("start-system", "")
-        self._send("next-steps", localised(text) + "\n")
+            self._host.send("start-system", "")
+        if text is not None:
+            self._host.send("next-steps", localised(text) + "\n")
 
-    def _send(self, name: str, text: str) -> None:
-        # The folder is private to the operator, who need not be root.
-        write_whole(self.exchange / name, text.encode())
-        (self.exchange / name).chmod(0o644)
+
+def _has_redis_files(folder: Path) -> bool:
+    return any(folder.glob("appendonlydir/*")) or any(folder.glob("*.aof"))
 
 
 def trust_certificates(keys: KeysCopy) -> None:

@@ -3,32 +3,47 @@
 from __future__ import annotations
 
 import hashlib
+import os
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Final, Protocol
 
 from services.tools.backup.added_files import is_added
+from services.tools.backup.create import CONFIGURATION
 from services.tools.backup.manifest import (
+    ARCHIVE,
     MANIFEST,
     MAX_FILE_BYTES,
-    SUM,
     InvalidBackupError,
     read_manifest,
 )
+from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker.backup_state import UNVERIFIED_FOLDER
+from services.tools.operations.founding.new_log import RECORD
+from services.tools.vault.backup import FILE as VAULT_FILE
+from thidua._language import both
 from thidua.clock import LOCAL
-from thidua.tlog.tiles import read_inside
+from thidua.errors import RejectError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.tiles import CHECKPOINT, read_inside
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
     from datetime import datetime
     from pathlib import Path
 
     from services.tools.backup.bucket_copy import BackupBucket
     from services.tools.backup.manifest import Manifest, ManifestFile
 
+_SCHEDULED: Final = "scheduled"
+_PARTS: Final = (MANIFEST, REDIS, f"{ARCHIVE}/{CHECKPOINT}", f"{CONFIGURATION}/{RECORD}")
+
 
 class Source(Protocol):
     """A place with backups. Each one's name is what the operator would give as ``BACKUP``."""
+
+    @property
+    def unreadable(self) -> Sequence[str]:
+        """The folders that :meth:`names` could not look into."""
 
     def names(self) -> list[str]: ...
 
@@ -50,7 +65,14 @@ def read_checked(source: Source, name: str, file: ManifestFile) -> bytes:
 
 
 def is_backup(folder: Path) -> bool:
-    return (folder / MANIFEST).exists() or (folder / SUM).exists()
+    """Return whether *folder* is a log's backup, even a damaged one. Many other programs write a ``manifest.json``."""
+    if sum((folder / part).exists() for part in _PARTS) > 1:
+        return True
+    try:
+        read_manifest(folder)
+    except (ArchiveFaultError, ArchiveUnreadableError):
+        return False
+    return True
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,12 +80,13 @@ class FolderSource:
     """One backup, or a folder of them. Under Compose, the scheduled ones are in its subfolder ``scheduled``."""
 
     path: Path
+    unreadable: list[str] = field(default_factory=list)
 
     def names(self) -> list[str]:
+        self.unreadable.clear()
         if is_backup(self.path):
             return [str(self.path)]
-        children = (*self.path.iterdir(), *self.path.glob("scheduled/*"))
-        return [str(child) for child in sorted(children) if _is_finished_backup(child)]
+        return [str(backup) for backup in self._find_backups(self.path)]
 
     def read_manifest(self, name: str) -> Manifest:
         return read_manifest(self.open(name))
@@ -74,17 +97,25 @@ class FolderSource:
     def open(self, name: str) -> Path:
         return self.path / name
 
-
-def _is_finished_backup(folder: Path) -> bool:
-    name = folder.name
-    if (
-        name.startswith(".")
-        or name == UNVERIFIED_FOLDER
-        or is_added(folder.relative_to(folder.parent))
-    ):
-        return False
-    # One that has lost its manifest still counts, as a damaged one.
-    return folder.is_dir() and (BackupName.parse(name) is not None or is_backup(folder))
+    def _find_backups(self, parent: Path) -> Iterator[Path]:
+        for child in sorted(parent.iterdir()):
+            if child.name.startswith(".") or is_added(child.relative_to(parent)):
+                continue
+            # One that has lost its manifest, or cannot be opened, still counts, as a damaged one.
+            has_backups_name = BackupName.parse(child.name) is not None
+            try:
+                if not child.is_dir():
+                    continue
+                os.scandir(child).close()
+                if child == self.path / _SCHEDULED:
+                    yield from self._find_backups(child)
+                elif is_backup(child) or (has_backups_name and not (child / VAULT_FILE).exists()):
+                    yield child
+            except OSError:
+                if has_backups_name or child == self.path / _SCHEDULED:
+                    yield child
+                else:
+                    self.unreadable.append(str(child))
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +125,9 @@ class BucketSource:
     bucket: BackupBucket
     scratch: Path
     named: BackupName | None = None
+    arrived: Path | None = None
+    """Where the files of an interrupted download wait for the next run."""
+    unreadable: Sequence[str] = ()
     _known: dict[str, BackupName] = field(default_factory=dict)
 
     def names(self) -> list[str]:
@@ -109,8 +143,41 @@ class BucketSource:
 
     def open(self, name: str) -> Path:
         target = self.scratch / name
-        self.bucket.fetch(self._known[name], target)
+        self.bucket.fetch(self._known[name], target, self.arrived)
         return target
+
+
+@dataclass(frozen=True, slots=True)
+class SeveralSources:
+    """The backups of several places. Of two equal ones, that of the earlier place is tried first."""
+
+    sources: Sequence[Source]
+    _known: dict[str, Source] = field(default_factory=dict)
+
+    @property
+    def unreadable(self) -> Sequence[str]:
+        return [name for source in self.sources for name in source.unreadable]
+
+    def names(self) -> list[str]:
+        self._known.update((name, source) for source in self.sources for name in source.names())
+        return list(self._known)
+
+    def read_manifest(self, name: str) -> Manifest:
+        return self._known[name].read_manifest(name)
+
+    def read(self, name: str, file: ManifestFile) -> bytes:
+        return self._known[name].read(name, file)
+
+    def open(self, name: str) -> Path:
+        return self._known[name].open(name)
+
+
+def private_download_folder(parent: Path) -> Path:
+    """Return this user's place for unfinished downloads in *parent*, which other users may write to as well."""
+    folder = parent / f"thidua-download-{os.geteuid()}"
+    if os.path.lexists(folder) and folder.lstat().st_uid != os.geteuid():
+        raise RejectError(f"{folder}: " + both("thuộc người dùng khác", "belongs to another user"))
+    return folder
 
 
 def format_moment(moment: datetime) -> str:

@@ -47,7 +47,9 @@ def check_record(stores: Stores) -> Iterator[Damage]:
     """Yield the damage of the genesis record, and of the policy that is derived from it."""
     if not stores.is_same_log(stores.home):
         repair = partial(_restore_record, stores)
-        yield Damage(stores.home / RECORD, repair, NOTHING, needs_keys=not stores.backups())
+        path = stores.home / RECORD
+        is_lost = not (path.exists() or (stores.home / "keys" / CHECKPOINT_KEY).exists())
+        yield Damage(path, repair, NOTHING, needs_keys=not stores.backups(), is_lost=is_lost)
         return
     record = GenesisRecord.read(stores.home)
     path = stores.home / POLICY_FILE
@@ -69,7 +71,7 @@ def check_secrets(stores: Stores) -> Iterator[Damage]:
     for path in (*keys, *folder.glob("root.pem")):
         if public_key_in(path) is None:
             repair = partial(_restore_secret, stores, path, f"keys/{path.name}", public_key_in)
-            yield Damage(path, repair, NOTHING, needs_keys=True)
+            yield Damage(path, repair, NOTHING, needs_keys=True, is_lost=not path.exists())
     names = {name for mount in SECRETS_BY_MOUNT.values() for name in mount if "/" not in name}
     for name in sorted(names - _REWRITTEN_AT_EVERY_START):
         path = stores.home.parent / name
@@ -110,7 +112,7 @@ def check_settings(stores: Stores) -> Iterator[Damage]:
             "các thiết lập sau dòng nguyên vẹn cuối cùng",
             "the settings after its last complete line",
         )
-        yield Damage(path, repair, _LATER_CHANGES if copy else lost_end)
+        yield Damage(path, repair, _LATER_CHANGES if copy else lost_end, is_lost=not path.exists())
 
 
 def _find_settings(backups: list[Path]) -> bytes:

@@ -38,7 +38,8 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
     followed = stores.ask_redis(lambda log: log.client.hget(log.names.followed, "archive"))
     # One of several hosts may join with an empty archive.
     if not stores.archive.position and int(followed or 0) and not stores.has_several_hosts:
-        yield Damage(stores.archive.public, partial(_restore_archive, stores), SIGNATURES_LOSS)
+        repair_archive = partial(restore_lost_archive, stores)
+        yield Damage(stores.archive.public, repair_archive, SIGNATURES_LOSS, is_lost=True)
     # Redis is read last, because the log may be growing.
     sealed = stores.archive.position
     projected = _projected_position(stores)
@@ -54,8 +55,7 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
         else:
             marker: Any = Restore(tail, reason).marker()
             stores.ask_redis(lambda log: log.client.hset(log.names.meta, mapping=marker))
-        if projected > max(tail, sealed):
-            _delete_read_models(stores)
+        delete_read_models_beyond(stores, max(tail, sealed))
 
     fault = both(
         f"Redis chỉ còn {tail} trong {known} mục, đã niêm phong {sealed}; cần khôi phục",
@@ -64,10 +64,10 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
     folder = stores.root / "redis" / "appendonlydir"
     commands = [*folder.glob("*.incr.aof"), *folder.parent.glob("*.aof")]
     path = max(commands, default=folder) if tail else folder
-    yield Damage(path, repair, REDIS_LOSS, fault)
+    yield Damage(path, repair, REDIS_LOSS, fault, is_lost=not tail)
 
 
-def _restore_archive(stores: Stores) -> None:
+def restore_lost_archive(stores: Stores) -> None:
     """Bring back the newest backup's archive, if any. The archive process then seals the later entries again."""
     checkpoint = newest_checkpoint(stores)
     size = checkpoint.size if checkpoint else 0
@@ -103,7 +103,10 @@ def _projected_position(stores: Stores) -> int:
         engine.dispose()
 
 
-def _delete_read_models(stores: Stores) -> None:
+def delete_read_models_beyond(stores: Stores, position: int) -> None:
+    """Delete the read models if they have followed the log beyond *position*."""
+    if _projected_position(stores) <= position:
+        return
     set_database_aside(stores, stores.root / READ_MODELS)
     if (engine := _open_read_models(stores)) is not None:
         tables = MetaData()

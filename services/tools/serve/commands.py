@@ -18,6 +18,7 @@ import typer
 
 from services.access.mode import ACCESS, LABELS, Mode
 from services.access.settings import configured_mode
+from services.tools.backup.unfinished_restore import RestoreUnfinishedError, check_finished
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.policy_file import prepare_paper_record
 from services.tools.operations.health.assessment import HealthSnapshot, setting_problems
@@ -214,6 +215,7 @@ def serve(
         stack.enter_context(_exit_on_damage(damage_exit_code))
         kill_orphans(folder.runtime_dir)
         stores = Stores.from_environment(repair_environment(folder))
+        check_finished(folder.archive_dir, stores.installation)
         check_files(stores, _print_status)
         if access is not None:
             choose_mode(folder, access)
@@ -299,8 +301,8 @@ def _run_operator_command(
         )
     if "--help" in command:
         raise typer.Exit(_run_thidua_command(command, {}))
-    if command[0] == "recover":
-        # It takes the folder's lock itself, and a rehearsal must not touch the folder.
+    if command[0] in {"recover", "replace-keys"}:
+        # These take the folder's lock themselves, and a rehearsal must not touch the folder.
         raise typer.Exit(_run_thidua_command(command, {"THIDUA_DATA": str(folder.path)}))
     is_restore = command[0] == "restore" or command[:2] == ["commit-point", "restore"]
     if not is_restore and not (folder.lock_file.exists() or folder.genesis_record_file.exists()):
@@ -349,7 +351,7 @@ def _prepare_for_redis(folder: DataFolder, command: list[str]) -> None:
 def _exit_on_damage(code: int) -> Iterator[None]:
     try:
         yield
-    except DamagedDataError as error:
+    except (DamagedDataError, RestoreUnfinishedError) as error:
         fail(error)
         raise typer.Exit(code) from None
 

@@ -18,6 +18,7 @@ from services.tools.operations.founding.new_log import (
     is_log_initialised,
     recreate_genesis_record,
 )
+from services.tools.operations.suggestions import Installation
 from services.tools.serve.settings import commit_point_address, read_settings
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
@@ -75,6 +76,7 @@ def ensure_log(
     file or *access* say otherwise.
     """
     saved = read_settings(folder)
+    recovery = Installation(data=str(folder.path)).recover_command()
     if not folder.genesis_record_file.exists() and asyncio.run(existing_log_name(redis_url)):
         # The first start was killed between writing the log and writing its record.
         asyncio.run(recreate_genesis_record(folder.keys_dir, redis_url))
@@ -86,10 +88,10 @@ def ensure_log(
                 "NFC", recorded.get(setting, value).strip()
             ):
                 raise IdentityChangedError(value, recorded[setting])
-        is_log_initialised(record.origin, redis_url, folder.genesis_record_file)
+        is_log_initialised(record.origin, redis_url, folder.genesis_record_file, recovery)
         return None
     if any(folder.archive_dir.iterdir()):
-        raise LogLostError(saved.get(ORIGIN, str(folder.path)), folder.archive_dir)
+        raise LogLostError(saved.get(ORIGIN, str(folder.path)), folder.archive_dir, recovery)
     check_commit_point_unused(commit_point_address(folder))
 
     given, link = saved | dict(options), InvitationLink()

@@ -66,7 +66,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
         "THIDUA_HOME": str(folder.keys_dir),
         "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",
-        **_backup_folders(folder, read_settings(folder)),
+        **backup_folders(folder, read_settings(folder)),
     }
     if folder.genesis_record_file.exists():
         record = GenesisRecord.read(folder.keys_dir)
@@ -87,7 +87,7 @@ def repair_environment(folder: DataFolder) -> dict[str, str]:
     return {
         "THIDUA_DATA": str(folder.path),
         "THIDUA_REDIS_URL_FILE": str(folder.redis_url_file),
-        **_backup_folders(folder, intact),
+        **backup_folders(folder, intact),
     }
 
 
@@ -128,7 +128,7 @@ def format_process_urls(addresses: Mapping[str, str]) -> str:
     return " ".join(f"{name}={url}" for name, url in addresses.items())
 
 
-def _backup_folders(folder: DataFolder, settings: dict[str, str]) -> dict[str, str]:
+def backup_folders(folder: DataFolder, settings: dict[str, str]) -> dict[str, str]:
     """Return the folders of the scheduled backups. A relative path in the settings starts at the data folder."""
     given = os.environ | settings
     defaults = {

@@ -21,7 +21,7 @@ from services.tools.operations.founding.new_log import (
 from services.tools.operations.founding.policy_file import prepare_paper_record
 from services.tools.operations.health.entry_points import has_proxy
 from services.tools.operations.init import init
-from services.tools.operations.keys.root_key import publisher_with_root_key
+from services.tools.operations.keys.root_key import RootKey, publisher_with_root_key
 from services.tools.operations.log.refusals import describe_refusal
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
@@ -258,15 +258,7 @@ def invite(
         ),
     ] = None,
     home: Home = Path("thidua-home"),
-    root_key: Annotated[
-        Path | None,
-        typer.Option(
-            help=both(
-                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
-                "The authority's root key. Default: HOME/keys/root.pem.",
-            )
-        ),
-    ] = None,
+    root_key: RootKey = None,
     url: Annotated[
         str,
         typer.Option(

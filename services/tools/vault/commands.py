@@ -14,7 +14,7 @@ from pydantic import ValidationError
 
 from services.door.recent_events import RecentEventCache
 from services.door.registry_cache import RegistryCache
-from services.tools.operations.keys.root_key import ROOT_KEY_FILE, require_root_key
+from services.tools.operations.keys.root_key import ROOT_KEY_FILE, open_root_key, require_root_key
 from services.tools.operations.provisioning.private_files import write_private_file
 from services.tools.operations.stores.partition import configured_names
 from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
@@ -351,9 +351,9 @@ def disclose(
     origin: Origin = None,
 ) -> None:
     """Sign a disclosure for an auditor with a legal basis."""
-    _check_root_key_present(key_file)
-    settings = identity(key_file=key_file, kid=kid, source=source, origin=origin)
-    key = settings.key()
+    with _open_key_file(key_file) as path:
+        settings = identity(key_file=path, kid=kid, source=source, origin=origin)
+        key = settings.key()
     with _open_vault(vault) as store:
         rows = tuple(store.get(ref) for ref in refs)
     by = settings.need("source")
@@ -455,13 +455,13 @@ def erase(
         raise typer.BadParameter(
             concat("REF --basis --vault [--ground], ", both("hoặc", "or"), " --said HASH")
         )
-    _check_root_key_present(key_file)
-    settings = identity(
-        key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
-    )
-    settings.publisher()
-    with _open_vault(vault) as store:
-        item = _erase_and_publish(store, ref, settings, ground=ground, basis=basis, wait=wait)
+    with _open_key_file(key_file) as path:
+        settings = identity(
+            key_file=path, kid=kid, source=source, origin=origin, url=url, outbox=outbox
+        )
+        settings.publisher()
+        with _open_vault(vault) as store:
+            item = _erase_and_publish(store, ref, settings, ground=ground, basis=basis, wait=wait)
     entry_position = (item.answer or {}).get("position")
     echo(
         concat(
@@ -509,7 +509,14 @@ def _open_vault(url: str) -> Iterator[Vault]:
         store.close()
 
 
-def _check_root_key_present(key_file: Path | None) -> None:
-    """Keep the advice for a publisher's missing key, which is to create one, away from the root key."""
-    if key_file is not None and key_file.name == ROOT_KEY_FILE:
-        require_root_key(key_file)
+@contextmanager
+def _open_key_file(key_file: Path | None) -> Iterator[Path | None]:
+    """Yield the signing key's file. A copy of the keys stands for its root key."""
+    if key_file is None:
+        yield None
+        return
+    with open_root_key(Path(), key_file) as path:
+        # The advice for a publisher's missing key is to create one.
+        if path.name == ROOT_KEY_FILE:
+            require_root_key(path)
+        yield path

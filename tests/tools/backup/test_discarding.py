@@ -198,7 +198,7 @@ def test_a_new_log_neither_starts_in_nor_deletes_the_commit_point_of_another(
     options = ("--origin", REAL, "--authority", "BNV", "--name", "Bộ Nội vụ")
     for home in (founded.home, other.home):
         result = _run(init, *options, "--home", str(home), "--redis-url", founded.redis_url)
-        assert (result.exit_code, "thidua commit-point restore" in result.output) == (1, True)
+        assert (result.exit_code, "thidua recover" in result.output) == (1, True)
     assert not other.home.exists()
 
     with monkeypatch.context() as unconfigured:

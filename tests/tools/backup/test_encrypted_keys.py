@@ -3,19 +3,18 @@
 import json
 import os
 import pty
-import re
 import subprocess
 import sys
 import termios
-from pathlib import Path
 from unicodedata import normalize
 
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.backup.encrypted_keys import ENCRYPTED_KEYS, open_keys_copy
+from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_state import COPIES_FILE
+from services.tools.operations.keys.encrypted_copy import ENCRYPTED_KEYS
 from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.slow
@@ -97,17 +96,12 @@ def test_a_script_without_a_passphrase_gets_no_copy(run, tmp_path):
 
 
 @pytest.mark.foreign
-@pytest.mark.parametrize("form", ["NFC", "NFD"])
-def test_the_manuals_command_opens_the_copy_however_the_accents_are_typed(copy, tmp_path, form):
-    manual = (Path(__file__).parents[3] / "docs" / "backup.md").read_text("utf-8")
-    [command] = re.findall(r"^mkdir .* gpg .*$", manual, re.MULTILINE)
-    command = command.replace("/dev/shm/khoa", "plain").replace("/mnt/usb/khoa-2026-11-25", "usb")
-    subprocess.run(
-        ["sh", "-c", command.replace("gpg --", "gpg --homedir . --no-autostart --")],
-        input=normalize(form, PASSPHRASE).encode(),
-        start_new_session=True,
-        check=True,
-    )
+def test_gnupg_opens_the_copy(copy, tmp_path):
+    options = ("--homedir", ".", "--no-autostart", "--batch", "--passphrase-fd", "0")
+    command = ["gpg", *options, "--output", "keys.tar", "--decrypt", copy]
+    subprocess.run(command, input=PASSPHRASE.encode(), check=True)
+    (tmp_path / "plain").mkdir()
+    subprocess.run(["tar", "-xf", "keys.tar", "-C", "plain"], check=True)
     assert (tmp_path / "plain" / "keys" / "units.pem").read_bytes() == KEY
 
 

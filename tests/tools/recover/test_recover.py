@@ -2,6 +2,8 @@
 
 import json
 import os
+import random
+import shlex
 import shutil
 import subprocess
 import sys
@@ -14,13 +16,18 @@ from types import SimpleNamespace
 import pytest
 
 from services.archive.store import SealedLog
+from services.tools.backup.backup_trust import trust_commit_point
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.manifest import checksum_file_content, read_manifest
 from services.tools.backup.retention import BackupName
 from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.recover.choice import NoIntactBackupError, choose_backup
+from services.tools.recover.keys_copy import KeysCopy
+from services.tools.recover.sources import FolderSource
 from tests.bench.baseline import Baseline
 from tests.bench.serving import prepare_data_folder, serving
 from tests.bench.starting import THIDUA
+from tests.support.clock import real_now
 from tests.support.paths import THREE
 from tests.tools.serve.recovery import record_new_unit, root_publisher
 from tests.tools.serve.running import IDENTITY, ORIGIN, Served, entry, succeeded, thidua
@@ -206,10 +213,10 @@ def test_a_damaged_newest_backup_gives_up_its_entries_only_with_consent(lost, ne
     (new.nas / NEWEST / damage).write_text("damaged")
     given_up = f"entries {lost.ends[OLDER] + 1}–{lost.ends[NEWEST]}"
 
-    unasked = recover(new, new.nas, "--yes")
-    assert (unasked.returncode, given_up in unasked.stdout, new.data.exists()) == (4, True, False)
+    stopped = recover(new, new.nas, typed="y\n")
+    assert (stopped.returncode, given_up in stopped.stdout, new.data.exists()) == (4, True, False)
 
-    assert given_up in succeeded(recover(new, new.nas, typed="y\n"))
+    succeeded(recover(new, *shlex.split(stopped.stderr.splitlines()[-1]), "--yes"))
     assert restored_end(new) == lost.ends[OLDER]
 
 
@@ -303,10 +310,12 @@ def test_a_recovery_that_is_killed_finishes_when_it_is_run_again(lost, new, step
 def test_a_system_that_went_on_after_an_unfinished_restore_is_not_overwritten(lost, new):
     succeeded(recover(new, new.nas, "--yes"))
     mark = new.data / "archive" / "unfinished-restore.json"
-    mark.write_text(json.dumps({"position": lost.ends[NEWEST] + 1}))
     new.start()
     position = record_new_unit(new.url, lost.authority)
+    new.wait_until_verifiable(position)
     new.kill_all()
+    # Release 0.13.0 started beside this mark.
+    mark.write_text(json.dumps({"position": lost.ends[NEWEST] + 1}))
 
     again = new.admin("restore", new.nas / NEWEST, "--reason", "Chạy lại nhầm")
 
@@ -333,6 +342,113 @@ def test_the_history_that_records_a_restore_wins_over_a_longer_one_and_two_such_
     unclear = recover(new, new.nas, "--yes")
     assert (unclear.returncode, new.data.exists()) == (1, False)
     assert all(f"{name}: to entry" in unclear.stderr for name in ("second", "third", NEWEST))
+
+
+@pytest.fixture(scope="module")
+def pool(lost, tmp_path_factory):
+    """Provide backups of two histories, from the least to the most current, each with the backups that it contains."""
+    folder = tmp_path_factory.mktemp("pool")
+    shutil.copytree(lost.folder / "nas", folder, dirs_exist_ok=True)
+    for name, source in (("restored", FUTURE), ("restored-again", "restored")):
+        with Served(tmp_path_factory.mktemp("machine")) as machine:
+            machine.keys = lost.folder / "plain"
+            (machine.folder / "scratch").mkdir()
+            succeeded(recover(machine, folder / source, "--yes"))
+            succeeded(machine.admin("backup", folder / name))
+    contained = {
+        FUTURE: {FUTURE},
+        OLDER: {FUTURE, OLDER},
+        NEWEST: {FUTURE, OLDER, NEWEST},
+        "restored": {FUTURE, "restored"},
+        "restored-again": {FUTURE, "restored", "restored-again"},
+    }
+    return SimpleNamespace(folder=folder, contained=contained)
+
+
+def damage_a_file(backup, chance):
+    files = [
+        file.path for file in read_manifest(backup).files if (backup / file.path).stat().st_size
+    ]
+    path = backup / chance.choice(chance.choice([files, ["manifest.json", "manifest.sha256"]]))
+    content = path.read_bytes()
+    path.unlink()
+    if chance.random() < 0.7:
+        path.write_bytes(content[: chance.randrange(len(content) // 2 + 1)])
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_any_folder_gives_the_longest_current_history_or_names_what_is_given_up(
+    lost, pool, tmp_path, seed
+):
+    chance = random.Random(seed)
+    nas = tmp_path / "nas"
+    present = [name for name in pool.contained if chance.random() < 0.7] or [NEWEST]
+    harmed = {name for name in present if chance.random() < 0.3}
+    for name in present:
+        backup = shutil.copytree(pool.folder / name, nas / chance.choice(["", "scheduled"]) / name)
+        if name in harmed:
+            damage_a_file(backup, chance)
+    foreign = [
+        "site/manifest.json",
+        "lost+found/#12",
+        "notes.txt",
+        "@eaDir/x",
+        "scheduled/.DS_Store",
+    ]
+    for name in chance.sample(foreign, chance.randrange(len(foreign))):
+        (nas / name).parent.mkdir(parents=True, exist_ok=True)
+        (nas / name).write_text('{"name": "Trang tin"}')
+    keys = KeysCopy(lost.folder / "plain")
+    trust = trust_commit_point(keys.policy, keys.home, None)
+
+    refusal = ""
+    try:
+        choice = choose_backup(FolderSource(nas), nas, keys, trust, tmp_path, real_now())
+    except NoIntactBackupError as error:
+        refusal = str(error)
+
+    if refusal:
+        # At most a history that was given up is intact.
+        assert present[-1] in harmed
+        assert present[-1] in refusal
+        return
+    chosen = choice.folder.name
+    damaged = {Path(one.name).name for one in choice.damaged}
+    named = damaged | {Path(one.name).name for one in choice.superseded}
+    assert chosen not in harmed
+    assert damaged <= harmed
+    assert set(present) <= set().union(*(pool.contained[name] for name in (chosen, *named)))
+    assert chosen == present[-1] or present[-1] in damaged
+
+
+def test_a_log_without_its_keys_is_kept_and_a_lost_log_comes_back_beside_its_keys(lost, new):
+    succeeded(recover(new, new.nas / OLDER, "--yes"))
+    settings = new.data / "settings.env"
+    settings.write_text(f"THIDUA_BACKUP_DIR={new.folder / 'own'}\n")
+    new.start()
+    position = record_new_unit(new.url, lost.authority)
+    new.wait_until_verifiable(position)
+    succeeded(new.admin("backups", "run"))
+    last = entry(new.url, position)
+    new.kill_all()
+
+    def refusal_to_start():
+        result = thidua("serve", "--data", new.data, "--port", new.port)
+        assert result.returncode == 1
+        return result.stdout + result.stderr
+
+    shutil.rmtree(new.data / "secrets")
+    assert " recover" in refusal_to_start()
+    kept = succeeded(recover(new, new.nas, "--yes"))
+    assert (restored_end(new), "No entry was lost" in kept) == (position, True)
+    # The stored mode was lost with the keys, and no backup of this history was named.
+    assert "--access public" in kept
+
+    for name in ("redis", "archive"):
+        shutil.rmtree(new.data / name)
+    assert " recover" in refusal_to_start()
+    succeeded(new.admin("recover", "--yes"))
+    assert dict(SealedLog(new.data / "archive").tile_folder().entries())[position] == last
 
 
 def test_what_is_no_copy_of_the_keys_or_no_backup_is_named_with_the_way_on(new):

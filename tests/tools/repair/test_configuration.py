@@ -33,7 +33,8 @@ def test_a_lost_key_is_named_and_neither_made_again_nor_taken_from_another_log(t
     damaged = read_or_empty(key)
     with pytest.raises(DamagedDataError, match=r"units\.pem") as stopped:
         check_files(stores, print)
-    assert stopped.value.diagnostics().endswith("repair --keys FOLDER")
+    command = "recover FOLDER" if how == "missing" else "repair --keys FOLDER"
+    assert stopped.value.diagnostics().endswith(command)
     [damage] = check_secrets(replace(stores, keys_copy=founded(tmp_path / "other").home))
     with pytest.raises(NoIntactCopyError):
         damage.repair()

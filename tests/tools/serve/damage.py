@@ -101,7 +101,7 @@ class Original:
             assert served.process.poll() == 1, refusal
             assert "the repair loses: " in refusal, refusal
             command = refusal.splitlines()[-1].replace("FOLDER", str(self.keys))
-            succeeded(thidua(*shlex.split(command)[1:]))
+            succeeded(thidua(*shlex.split(command)[1:], typed="y\n"))
             served.start()
         entries = _record_and_seal(served, root_publisher(self))
         assert entries[: len(self.entries)] == self.entries

@@ -13,7 +13,7 @@ import typer
 
 from services.tools.operations.stores.partition import configured_names, require_default_partition
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
-from services.tools.operations.suggestions import operator_command
+from services.tools.operations.suggestions import operator_command, with_commands
 from thidua._language import both, concat
 from thidua._release import development_warning
 from thidua.cli.answers import note
@@ -58,7 +58,7 @@ POLICY_FILE: Final = "policy.txt"
 class LogLostError(ThiduaError):
     """A log was initialised from this folder, but Redis no longer contains it."""
 
-    def __init__(self, origin: str, record: Path) -> None:
+    def __init__(self, origin: str, record: Path, command: str | None = None) -> None:
         super().__init__(
             concat(
                 f"{origin}: ",
@@ -67,13 +67,7 @@ class LogLostError(ThiduaError):
                     "the log was initialised before but Redis is empty: restore it; nothing was written",
                 ),
                 ". ",
-                both("Từ bản sao lưu", "From a backup"),
-                f": {operator_command('restore')}. ",
-                both("Nếu kho lưu còn nguyên", "If the archive is intact"),
-                f": {operator_command('log restore')}. ",
-                both("Có điểm chốt", "with a commit point", en_alone="With a commit point"),
-                ": ",
-                operator_command("commit-point restore"),
+                with_commands(both("Hãy chạy:", "Run:"), command or operator_command("recover")),
             )
         )
 
@@ -82,7 +76,7 @@ class CommitPointInUseError(ThiduaError):
     """A new log cannot be initialised, because the commit point already holds one."""
 
     def __init__(self, address: BucketAddress) -> None:
-        restore = operator_command("commit-point restore")
+        restore = operator_command("recover")
         super().__init__(
             f"{address}: "
             + both(
@@ -262,12 +256,14 @@ async def recreate_genesis_record(home: Path, redis_url: str) -> None:
         write_genesis_record(home, opened.origin, len(first), opened.root_kid, opened.root_spki)
 
 
-def is_log_initialised(origin: str, redis_url: str, record: Path) -> bool:
+def is_log_initialised(
+    origin: str, redis_url: str, record: Path, recovery: str | None = None
+) -> bool:
     """
     Return whether the log exists.
 
     Raise an error if Redis contains a different log, or if this log was initialised but is no longer in
-    Redis.
+    Redis. That error names the command *recovery*.
     """
     existing = asyncio.run(existing_log_name(redis_url))
     if existing == origin:
@@ -275,7 +271,7 @@ def is_log_initialised(origin: str, redis_url: str, record: Path) -> bool:
     if existing is not None:
         raise LogInUseError(existing)
     if record.exists():
-        raise LogLostError(origin, record)
+        raise LogLostError(origin, record, recovery)
     return False
 
 

@@ -29,7 +29,8 @@ class Damage:
     A missing or damaged file, and the function that repairs it.
 
     ``loss`` tells the operator what the repair would lose. If it is ``None``, a start repairs the file without
-    asking. ``needs_keys`` means that the repair reads the operator's copy of the keys.
+    asking. ``needs_keys`` means that the repair reads the operator's copy of the keys. ``is_lost`` marks the log,
+    its keys or its settings as gone altogether, which is for ``recover``.
     """
 
     path: Path
@@ -37,6 +38,7 @@ class Damage:
     loss: str | None = None
     fault: str = ""
     needs_keys: bool = False
+    is_lost: bool = False
 
     def __str__(self) -> str:
         state = (
@@ -58,18 +60,23 @@ class DamagedDataError(StopError):
             "Tìm nguyên nhân, chạy lệnh sau rồi khởi động lại.",
             "Find the cause, run this command, and start again.",
         )
-        options = []
-        if any(item.needs_keys for item in found):
-            place = " (deploy/backup-keys)" if installation.is_compose else ""
-            advice += concat(f"\n{FOLDER}: ", both("bản sao khóa", "your copy of the keys"), place)
+        needs_keys = any(item.needs_keys for item in found)
+        if needs_keys:
+            advice += concat(f"\n{FOLDER}: ", both("bản sao khóa", "your copy of the keys"))
             command = installation.replace_keys_command()
             without_copy = both(
                 "Nếu khóa của dịch vụ không còn bản sao nào, hãy thay khóa:",
                 "If no copy has a service's key, replace the keys:",
             )
             advice = concat(with_commands(without_copy, command), "\n", advice)
-            options = ["--keys", f"/keys/{FOLDER}" if installation.is_compose else FOLDER]
-        self.remedy = with_commands(advice, installation.repair_command(*options))
+        if all(item.is_lost for item in found):
+            command = installation.recover_command(*([FOLDER] if needs_keys else []))
+        elif needs_keys and installation.is_compose:
+            advice += " (deploy/backup-keys)"
+            command = installation.repair_command("--keys", f"/keys/{FOLDER}")
+        else:
+            command = installation.repair_command(*(["--keys", FOLDER] if needs_keys else []))
+        self.remedy = with_commands(advice, command)
 
 
 class NoIntactCopyError(StopError):

@@ -7,7 +7,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Final, Self
 from urllib.parse import urlsplit
 
-from pydantic import BaseModel, ConfigDict, ValidationError
+from pydantic import AwareDatetime, BaseModel, ConfigDict, ValidationError
 
 from thidua._language import both
 from thidua._ownership import copy_owner
@@ -36,6 +36,8 @@ class RetiredSecrets(BaseModel):
 
     keys: tuple[str, ...] = ()
     passwords: dict[str, str] = {}
+    replaced: AwareDatetime | None = None
+    """When the checkpoint key was replaced. Release 0.13.0 did not record that."""
 
     @classmethod
     def read(cls, home: Path) -> Self:

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any, Final
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import httpx
+import typer
 
 from services.tools.operations.founding.founding_record import GenesisRecord
+from services.tools.operations.keys.encrypted_copy import ENCRYPTED_KEYS, decrypted, read_passphrase
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat
 from thidua._network import Transport
@@ -18,18 +22,26 @@ from thidua.client.identity import KeyFileError, read_key
 from thidua.errors import RejectError, RetryError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
+    from collections.abc import Iterable, Iterator
 
 ROOT_KEY_FILE: Final = "root.pem"
+RootKey = Annotated[
+    Path | None,
+    typer.Option(
+        help=both(
+            "Bản sao khóa có khóa gốc, hoặc tệp khóa gốc. Mặc định: HOME/keys/root.pem.",
+            "A copy of the keys that has the root key, or its file. Default: HOME/keys/root.pem.",
+        )
+    ),
+]
 
 
 class RootKeyAbsentError(KeyFileError):
     """The root key is not on the machine, which is how the manual says to keep it."""
 
     remedy = both(
-        "Hãy lấy founding/keys/root.pem từ bản sao khóa, dùng xong thì xóa; chỉ tạo khóa mới khi đã mất mọi bản sao. Xem docs/vi/mat-may.md, mục Dùng lại khóa gốc.",
-        "Fetch founding/keys/root.pem from your copy of the keys, and delete it after use; create a new key only if every copy is lost. "
+        "Hãy thêm --root-key (với lệnh vault: --key-file) và thư mục bản sao khóa có khóa gốc; chỉ tạo khóa mới khi đã mất mọi bản sao. Xem docs/vi/mat-may.md, mục Dùng lại khóa gốc.",
+        "Add --root-key (for the vault: --key-file) with the folder of a copy of the keys that has it; create a new key only if every copy is lost. "
         "See docs/backup.md, Using the root key again.",
     )
 
@@ -78,16 +90,40 @@ def publisher_with_root_key(home: Path, root_key: Path | None, pages_url: str) -
     The genesis record names only the first root key, so the pages are asked for the name of any other.
     """
     record = GenesisRecord.read(home)
-    path = root_key or home / "keys" / ROOT_KEY_FILE
-    require_root_key(path)
-    key = read_key(path)
+    with open_root_key(home, root_key) as path:
+        require_root_key(path)
+        key = read_key(path)
     source = f"/authorities/{record.authority}"
     if key.verifying_key.spki == record.root_spki:
         return Publisher(record.origin, source, record.root_kid, key)
     for found in _fetch_registrations(pages_url, key.verifying_key.spki):
         if (found["source"], found["status"], found["use"]) == (source, "active", "sign"):
             return Publisher(record.origin, source, found["kid"], key)
-    raise RootKeyInactiveError(path, record.authority)
+    raise RootKeyInactiveError(root_key or path, record.authority)
+
+
+@contextmanager
+def open_root_key(home: Path, given: Path | None, passphrase: str | None = None) -> Iterator[Path]:
+    """
+    Yield the root key's file, beside which its predecessors lie. Unless one is *given*, it is that of *home*, if any.
+
+    *given* may be a copy of the keys. An encrypted one is opened in memory; :class:`RootKeyAbsentError` says that it lacks the key.
+    """
+    if given is None:
+        yield home / "keys" / ROOT_KEY_FILE
+        return
+    folder = given.parent if given.name == ENCRYPTED_KEYS else given
+    if not folder.is_dir():
+        yield given
+        return
+    with ExitStack() as stack:
+        if (folder / ENCRYPTED_KEYS).exists():
+            folder = stack.enter_context(decrypted(folder, passphrase or read_passphrase(folder)))
+        places = (folder / "founding" / "keys", folder / "keys", folder)
+        files = [place / ROOT_KEY_FILE for place in places if (place / ROOT_KEY_FILE).exists()]
+        if not files:
+            raise RootKeyAbsentError(given)
+        yield files[0]
 
 
 def require_root_key(path: Path) -> None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.keys.root_key import RootKey, find_pages_url, publisher_with_root_key
 from services.tools.operations.log.refusals import describe_refusal
 from thidua._language import both, concat
 from thidua.cli._help import command_help
@@ -84,15 +84,7 @@ def correct_clock(
             envvar="THIDUA_HOME",
         ),
     ] = Path("thidua-home"),
-    root_key: Annotated[
-        Path | None,
-        typer.Option(
-            help=both(
-                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
-                "The authority's root key. Default: HOME/keys/root.pem.",
-            )
-        ),
-    ] = None,
+    root_key: RootKey = None,
     url: Annotated[
         str,
         typer.Option(

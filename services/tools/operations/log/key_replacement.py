@@ -28,6 +28,7 @@ from services.tools.operations.recovery.restore_log import verify_for_restore
 from thidua._language import both
 from thidua._ownership import copy_owner
 from thidua.client.receipts import DOOR
+from thidua.clock import WallClock
 from thidua.deciding._root_keys import is_root_key_name
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
@@ -37,12 +38,12 @@ from thidua.tlog.notes import MOST_SIGNATURES, NoteSigner
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
     from pathlib import Path
 
     from services.tools.operations.founding.founding_record import GenesisRecord
+    from services.tools.operations.recovery.restore_log import LogToRestore
     from thidua.audit.verifying import Progress
-    from thidua.deciding.registry import Key
     from thidua.service._commit_point import CommitPoint
     from thidua.signing import SigningKey
     from thidua.tlog.notes import NoteKey
@@ -89,7 +90,7 @@ class KeyReplacement:
     record: GenesisRecord
     log_keys: tuple[NoteKey, ...]
     archive_key: NoteKey
-    registered: Mapping[str, Key]
+    log: LogToRestore
     commit_point: CommitPoint | None
 
     @classmethod
@@ -108,7 +109,7 @@ class KeyReplacement:
         archive_key = find_signing_key(public, log_keys)
         log = verify_for_restore(public, Policy(archive_key, root_spki=record.root_spki), progress)
         check_stored_notes(public, archive_key)
-        return cls(home, public, record, log_keys, archive_key, log.registered_keys(), commit_point)
+        return cls(home, public, record, log_keys, archive_key, log, commit_point)
 
     @property
     def folder(self) -> Path:
@@ -153,7 +154,10 @@ class KeyReplacement:
         public = NoteSigner(self.log_keys[-1].name, key).public
         retired = {*RetiredSecrets.read(self.home).keys, *self._find_server_keys()}
         passwords = hash_passwords(secrets) if secrets else {}
-        RetiredSecrets(keys=tuple(sorted(retired)), passwords=passwords).write(self.home)
+        now = WallClock().now()
+        RetiredSecrets(keys=tuple(sorted(retired)), passwords=passwords, replaced=now).write(
+            self.home
+        )
         former = tuple(one.key for one in (held._each if held else ()) if one.public != public)
         log_keys = tuple(dict.fromkeys((*self.log_keys, public)))
         return NoteSigner(public.name, key, former=former), log_keys
@@ -163,7 +167,7 @@ class KeyReplacement:
         for path in (*self.folder.glob("root*.pem"), self.folder / f"{DOOR}.pem"):
             if spki := public_key_in(path):
                 yield spki
-        for key in self.registered.values():
+        for key in self.log.registered_keys().values():
             if key.owner == service_source(DOOR) or is_root_key_name(key.kid, self.record.root_kid):
                 yield key.spki
 

@@ -20,6 +20,7 @@ from services.archive.trimming import NotTrimmedError, trim_log_to
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.founding.policy_file import show_policy
+from services.tools.operations.keys.root_key import RootKey, open_root_key
 from services.tools.operations.log.authority_keys import authority_keys
 from services.tools.operations.log.correct_clock import correct_clock
 from services.tools.operations.log.judge_version import judge_version
@@ -155,15 +156,7 @@ def restore_log(
     redis_url: RedisUrl = None,
     policy: PolicyFile = None,
     home: Home = HOME,
-    root_key: Annotated[
-        Path | None,
-        typer.Option(
-            help=both(
-                "Khóa gốc của cơ quan chủ trì, để ký log-restored. Mặc định: HOME/keys/root.pem.",
-                "The authority's root key, to sign log-restored. Default: HOME/keys/root.pem.",
-            )
-        ),
-    ] = None,
+    root_key: RootKey = None,
 ) -> None:
     """
     Restore the log from its archive into an empty Redis.
@@ -174,16 +167,9 @@ def restore_log(
     with exit_on_error():
         reason = validate_reason(reason)
         restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
-        key = restoration.load_root_key(root_key or home / "keys" / "root.pem")
-        result: dict[str, Any] = {
-            "origin": restoration.origin,
-            "sealed": restoration.archived_entry_count,
-        }
-        with configured_commit_point(restoration.origin) as commit_point:
-            if commit_point is None:
-                result |= _restore_from_archive(restoration, reason, key, home, redis_url)
-            else:
-                result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
+        with open_root_key(home, root_key) as path:
+            key = restoration.load_root_key(path)
+        result, has_commit_point = refill_redis(restoration, archive, reason, key, home, redis_url)
     _print_result(
         result,
         both(
@@ -193,7 +179,7 @@ def restore_log(
     )
     if not result["written"]:
         echo(both("Sổ đã đủ, không ghi gì.", "The log is complete, nothing was written."), err=True)
-    elif commit_point is None and not result["announced"]:
+    elif not has_commit_point and not result["announced"]:
         echo(
             both(
                 "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo.",
@@ -201,6 +187,27 @@ def restore_log(
             ),
             err=True,
         )
+
+
+def refill_redis(
+    restoration: LogToRestore,
+    archive: Path,
+    reason: str,
+    root_key: SigningKey | None,
+    home: Path,
+    redis_url: str | None,
+) -> tuple[dict[str, Any], bool]:
+    """Write the entries that Redis lacks. Return the result, and whether the log's commit point supplied its end."""
+    result: dict[str, Any] = {
+        "origin": restoration.origin,
+        "sealed": restoration.archived_entry_count,
+    }
+    with configured_commit_point(restoration.origin) as commit_point:
+        if commit_point is None:
+            result |= _restore_from_archive(restoration, reason, root_key, home, redis_url)
+        else:
+            result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
+    return result, commit_point is not None
 
 
 def _restore_from_archive(

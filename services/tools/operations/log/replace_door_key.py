@@ -22,7 +22,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat,
 
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.keys.door_key_files import DoorKeyFiles, public_key_in
-from services.tools.operations.keys.root_key import find_pages_url, publisher_with_root_key
+from services.tools.operations.keys.root_key import RootKey, find_pages_url, publisher_with_root_key
 from services.tools.operations.log.judge_version import UNITS
 from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, run_with_log
 from services.tools.operations.log.refusals import describe_refusal
@@ -42,7 +42,7 @@ from thidua.errors import RejectError
 from thidua.signing.base64url import decode_base64url
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping
 
     from thidua.client.door_client import Publisher, Reply
     from thidua.contracts import EventData
@@ -130,15 +130,7 @@ def replace_door_key(
         ),
     ] = None,
     home: Home = HOME,
-    root_key: Annotated[
-        Path | None,
-        typer.Option(
-            help=both(
-                "Khóa gốc của cơ quan chủ trì. Mặc định: HOME/keys/root.pem.",
-                "The authority's root key. Default: HOME/keys/root.pem.",
-            )
-        ),
-    ] = None,
+    root_key: RootKey = None,
     url: Annotated[
         str,
         typer.Option(
@@ -166,7 +158,7 @@ def replace_door_key(
     record, files = GenesisRecord.read(home), DoorKeyFiles(home / "keys")
     root = publisher_with_root_key(home, root_key, find_pages_url(url)) if yes else None
     log = verify_for_restore(archive, record.policy())
-    keys = _read_keys(log, redis_url)
+    keys = read_current_keys(log, redis_url)
     _check_name(kid, keys, files)
 
     def find_unsigned() -> _Unsigned:
@@ -185,7 +177,7 @@ def replace_door_key(
     unsigned = find_unsigned()
     if root is not None and unsigned != _Unsigned():
         _publish(unsigned, root, url)
-        keys = _read_keys(log, redis_url)
+        keys = read_current_keys(log, redis_url)
         _check_name(kid, keys, files)
         unsigned = find_unsigned()
     if kid in keys and keys[kid].spki != public_key_in(files.current):
@@ -206,13 +198,13 @@ def replace_door_key(
     show(document, lines, as_json=as_json)
 
 
-def _read_keys(log: LogToRestore, redis_url: str | None) -> dict[str, Key]:
-    """Verify the entries that follow *log* in Redis, and return every key that was ever registered."""
+def read_current_keys(log: LogToRestore, redis_url: str | None) -> dict[str, Key]:
+    """Add to *log* the entries that follow it in Redis, and return every key that was ever registered."""
 
     async def catch_up(live: RedisLog) -> dict[str, Any]:
         while entries := await live.read(log.kept.position, _PAGE):
             for entry in entries:
-                log.verify_next_entry(entry)
+                log.add(entry.raw)
         return log.registered_keys()
 
     return asyncio.run(run_with_log(redis_url, log.origin, catch_up))
@@ -235,12 +227,17 @@ def _unused_name(keys: Mapping[str, Key]) -> str:
 
 def _publish(unsigned: _Unsigned, root: Publisher, url: str) -> None:
     registration = [unsigned.registration.data_by(root.source)] if unsigned.registration else []
+    publish_in_order([*registration, *unsigned.revocations], root, url)
+
+
+def publish_in_order(events: Iterable[EventData], root: Publisher, url: str) -> None:
+    """Publish *events* in the authority's registry; raise :class:`StepNotRecordedError` at the first that is not recorded."""
     with closing(DoorClient(url)) as door:
         door.sign_in(root)
         root.heads[UNITS] = door.head(root.kid, UNITS)
         status = door.status()
         now = parse_instant(status["clock"]) if status.get("sandbox") else None
-        for data in (*registration, *unsigned.revocations):
+        for data in events:
             authority = root.source.rpartition("/")[2]
             jws = root.sign(data.TYPE, authority, data.model_dump(mode="json"), time=now)
             reply = door.send(jws)

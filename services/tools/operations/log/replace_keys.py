@@ -24,6 +24,7 @@ from services.tools.operations.log.log_commands import (
     Home,
     parse_fingerprint_option,
 )
+from services.tools.operations.log.root_grants import RootGrants
 from services.tools.operations.recovery.committed_log import configured_commit_point
 from services.tools.operations.suggestions import (
     Installation,
@@ -37,15 +38,16 @@ from thidua.cli._progress import progress_bar
 from thidua.cli.answers import AsJson, show
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR
+from thidua.clock import LOCAL
 from thidua.deciding.log_index import service_key_id, service_source
 from thidua.errors import RejectError
 from thidua.signing import SigningKey
 from thidua.tlog._key_fingerprint import key_fingerprint
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterator, Mapping
+    from collections.abc import Container, Iterator
 
-    from thidua.deciding.registry import Key
+    from services.tools.operations.recovery.restore_log import LogToRestore
 
 
 class StillRunningError(RejectError):
@@ -71,13 +73,14 @@ class _Remaining:
     door_kids: list[str]
     next_door_kid: str
     passwords: list[str]
+    grants: RootGrants
 
 
 @command_help(
     """
     Cấp cho sổ khóa mới và mã nhận dạng mới.
 
-    Dùng khi có người biết khóa đã nghỉ việc, máy chủ bị lấy cắp hoặc mất khóa. Hãy dừng hệ thống trước. Lệnh kiểm
+    Dùng khi mất khóa; khi có người biết khóa đã nghỉ việc, hãy dùng thidua replace-keys. Hãy dừng hệ thống trước. Lệnh kiểm
     tra kho lưu, ký lại các mã xác nhận, tạo khóa cho dịch vụ nào bị mất khóa, rồi in các bước còn lại. Nếu bị gián
     đoạn, hãy chạy lại.
     """,
@@ -118,7 +121,7 @@ def replace_keys(
     """
     Give the log a new key and key fingerprint.
 
-    Use it when somebody who knew the keys has left, the server was stolen, or keys are lost. Stop the system first.
+    Use it when keys are lost; when somebody who knew them has left, use thidua replace-keys. Stop the system first.
     It verifies the archive, countersigns its notes, makes any missing key of a service, and prints the steps that
     remain. After an interruption, run it again.
     """
@@ -138,7 +141,7 @@ def replace_keys(
         if yes:
             replacement.run(secrets)
     record = GenesisRecord.read(home)
-    remaining = _find_remaining(home, record, replacement.registered, secrets)
+    remaining = _find_remaining(home, record, replacement.log, secrets)
     is_unfinished = not yes and replacement.is_unfinished
     document = {
         "replaced": yes,
@@ -151,6 +154,7 @@ def replace_keys(
         ],
         "retire": [*remaining.root_kids, *remaining.door_kids],
         "passwords": remaining.passwords,
+        "invitations": list(remaining.grants.invitations),
     }
     lines = list(_format_state(record, home, is_replaced=yes, is_unfinished=is_unfinished))
     if len(record.log_keys) > 1 and not is_unfinished:
@@ -161,8 +165,9 @@ def replace_keys(
 
 
 def _find_remaining(
-    home: Path, record: GenesisRecord, registered: Mapping[str, Key], secrets: Path | None
+    home: Path, record: GenesisRecord, log: LogToRestore, secrets: Path | None
 ) -> _Remaining:
+    registered = log.registered_keys()
     known = {key.spki for key in registered.values()}
     registrations = []
     for service in SIGNING_SERVICES:
@@ -186,12 +191,24 @@ def _find_remaining(
         [key.kid for key in door if key.spki in retired.keys],
         next(new, _unused_kid(DOOR, registered)),
         sorted(name for name, _ in unchanged),
+        RootGrants.find(log, {key.kid for key in registered.values() if key.spki in retired.keys}),
     )
 
 
 def _unused_kid(service: str, used: Container[str]) -> str:
     names = (f"{service_key_id(service)}-{number}" for number in count(2))
     return next(name for name in names if name not in used)
+
+
+def describe_last_replacement(home: Path) -> str | None:
+    """Return a sentence on when the log's key was last replaced, or ``None`` if it never was."""
+    if len(GenesisRecord.read(home).log_keys) == 1:
+        return None
+    replaced = RetiredSecrets.read(home).replaced
+    if replaced is None:
+        return both("Khóa đã được thay trước đây.", "The keys were replaced earlier.")
+    moment = f"{replaced.astimezone(LOCAL):%d/%m/%Y %H:%M}"
+    return both(f"Khóa đã được thay lúc {moment}.", f"The keys were replaced on {moment}.")
 
 
 def _format_state(
@@ -206,6 +223,8 @@ def _format_state(
         return
     if is_replaced:
         yield both("ĐÃ THAY KHÓA CỦA SỔ", "THE LOG'S KEY IS REPLACED")
+    elif earlier := describe_last_replacement(home):
+        yield concat(earlier, " ", both("Lần này chưa đổi gì.", "This run changed nothing."))
     else:
         yield both(
             f"Chưa đổi gì. Muốn có khóa mới và mã nhận dạng mới, dừng hệ thống rồi chạy {command}",
@@ -254,8 +273,19 @@ def _list_steps(
                 f"Thay và thu hồi khóa {kids} của cổng tiếp nhận:",
                 f"Replace and revoke the door's key {kids}:",
             ),
-            installation.pasteable("log", "replace-door-key", remaining.next_door_kid),
+            installation.pasteable("log", "replace-door-key", remaining.next_door_kid, "--yes"),
         )
+    if invitations := remaining.grants.invitations:
+        kids = ", ".join(invitations)
+        text = both(
+            f"Các giấy mời {kids} của khóa gốc cũ vẫn dùng được. Sau khi thay, hãy thu hồi khóa đó:",
+            f"The old root key's invitations {kids} still work. Once it is replaced, revoke that key:",
+        )
+        issuers = sorted(set(invitations.values()))
+        yield with_commands(
+            text, *(installation.pasteable("log", "invite", "--revoke", kid) for kid in issuers)
+        )
+    yield from remaining.grants.describe()
     yield both(
         "Nếu chưa làm: thay khóa TLS, mật khẩu thư và kho S3, các mã truy cập; thu hồi khóa riêng của người đã nghỉ.",
         "Unless you have: replace the TLS key, the logins for mail and buckets, and the tokens; revoke the keys of whoever left.",

@@ -181,6 +181,11 @@ class LogToRestore:
         """The number of entries in the archive."""
         return self.files.size
 
+    @property
+    def first_root_kid(self) -> str:
+        """The name of the root key that opened the log."""
+        return self._root[1]
+
     def registered_keys(self) -> dict[str, Key]:
         """Return every key that the log has registered, whatever its status, by its id."""
         registries = self.rejudging.authentic.registries().values()

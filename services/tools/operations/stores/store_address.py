@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from typing import Final
+from urllib.parse import urlsplit
 
 from thidua._language import both, concat
 from thidua.errors import RejectError
@@ -51,6 +52,11 @@ class StoreAddress:
         """Return the URL with the given credentials."""
         scheme, _, rest = self.address.partition("://")
         return f"{scheme}://{user}:{password}@{rest}"
+
+
+def is_bundled(url: str) -> bool:
+    """Return whether *url* leads to this host's own container of Redis or PostgreSQL."""
+    return urlsplit(url.strip()).hostname in {"redis", "postgres"}
 
 
 def redis_address(setting: str = "") -> StoreAddress:
