@@ -28,7 +28,7 @@ from tests.deploy.not_root import prove_not_root
 from tests.deploy.plain_compose import prove_plain_compose
 from tests.deploy.profiles import prove_profiles
 from tests.deploy.recoveries import prove_recoveries
-from tests.deploy.replaced_keys import prove_replaced_keys
+from tests.deploy.replaced_keys import prove_replaced_keys, prove_somebody_left
 from tests.deploy.second_checkout import prove_second_checkout
 from tests.deploy.silent_share import prove_silent_share
 from tests.deploy.stack import Stack
@@ -53,6 +53,7 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "silent-share": prove_silent_share,
     "first-hour": prove_first_hour,
     "replaced-keys": prove_replaced_keys,
+    "somebody-left": prove_somebody_left,
     "profiles": prove_profiles,
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from contextlib import closing
-from typing import TYPE_CHECKING
+from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING, Final
 
 from tests.deploy.door_key import wait_until_sealed
 from tests.deploy.lost_machine import host_address
 from tests.deploy.manual import find_command, run_block, type_in
+from tests.deploy.not_root import PASSPHRASE
 from tests.deploy.proof import require
 from tests.deploy.registrar import register
 from tests.deploy.stack import StackError
@@ -23,6 +26,16 @@ if TYPE_CHECKING:
     from tests.deploy.steps import Steps
     from thidua.signing import SigningKey
 
+NEW_PASSPHRASE: Final = "other words that the leaver never saw"
+STEP_BY_STEP: Final = """
+make down
+deploy/admin log replace-keys --yes
+sudo sh -c 'cd deploy/secrets && rm redis_url_* *_password database_url*'
+deploy/admin delete-volumes postgres-17-data
+make up
+"""
+"""The commands of release 0.13.0, which keep working."""
+
 
 def prove_replaced_keys(stack: Stack, steps: Steps) -> None:
     """Run the steps on *stack*, which has no containers yet."""
@@ -33,6 +46,51 @@ def prove_replaced_keys(stack: Stack, steps: Steps) -> None:
             _prove(stack, steps, f"echo '{s3.url()}' >secrets/commit_point_url")
         finally:
             s3.stop()
+
+
+def prove_somebody_left(stack: Stack, steps: Steps) -> None:
+    """Run the manual's one command on *stack*, which has no containers yet, and then lose its log and its keys in turn."""
+    stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
+    stack.access = "public"
+    # The stack's own folder is its data folder, which must not hold a copy of the keys.
+    with TemporaryDirectory(prefix="thidua-usb-", ignore_cleanup_errors=True) as usb:
+        _prove_one_command(stack, steps, usb)
+
+
+def _prove_one_command(stack: Stack, steps: Steps, usb: str) -> None:
+    def on_usb(command: str, *typed: str) -> str:
+        command = command.strip().replace("/mnt/usb", usb).replace("$(date +%F)", "new")
+        return _type(stack, f"printf '%s\\n' {shlex.join(typed)} | {command}")
+
+    with steps.step("a log whose root key is only in an encrypted copy"):
+        stack.up()
+        register(stack, stack.root_key(), "LCA")
+        on_usb("deploy/admin backups copy-keys /mnt/usb/khoa-2026-11-25", PASSPHRASE, PASSPHRASE)
+        stack.as_root("rm secrets/founding/keys/root.pem")
+        on_usb(find_command("log invite --root-key"), PASSPHRASE)
+    with steps.step("the manual: somebody left"):
+        typed = (PASSPHRASE, "y", NEW_PASSPHRASE, NEW_PASSPHRASE)
+        printed = on_usb(find_command("deploy/admin replace-keys"), *typed)
+        require("THE KEYS ARE REPLACED" in printed and "backups run" not in printed, printed)
+        state = _state(stack)
+        require(not any(state[name] for name in ("retire", "passwords", "invitations")), state)
+        require(not _warns_of_newer_key(stack, state["key_fingerprint"]), state)
+        require("root" not in stack.as_root("ls secrets/founding/keys"), "a root key is left")
+        on_usb("deploy/admin log invite --root-key /mnt/usb/khoa-new", NEW_PASSPHRASE)
+    with steps.step("the keys are lost, and the log is kept"):
+        wait_until_sealed(stack)
+        _admin(stack, "backups run")
+        before = stack.entries()
+        stack.as_root("rm -rf secrets/*")
+        on_usb("deploy/admin recover /mnt/usb/khoa-new", NEW_PASSPHRASE, "y")
+        require(stack.entries() == before, "the log has changed")
+    with steps.step("the log is lost beside its keys"):
+        stack.lose_stores()
+        require(
+            "deploy/admin recover" in _type(stack, "make up 2>&1 || true"), "recover is not named"
+        )
+        on_usb("deploy/admin recover", "y")
+        require(stack.entries() == before, "the restored log differs")
 
 
 def _prove(stack: Stack, steps: Steps, name_commit_point: str) -> None:
@@ -50,8 +108,8 @@ def _prove(stack: Stack, steps: Steps, name_commit_point: str) -> None:
             "backup", "/backups/one", "--secrets", "/secrets", "--plain-keys", "--keys", "/keys/one"
         )
         require("is running" in _refusal(stack, "log replace-keys --yes"), "it did not refuse")
-    with steps.step("the manual: a new key and new passwords") as notes:
-        _type(stack, find_command("&& rm redis_url_*"))
+    with steps.step("a new key and new passwords, step by step") as notes:
+        _type(stack, STEP_BY_STEP)
         register(stack, root, "CBG")
         state = _state(stack)
         second = state["key_fingerprint"]
