@@ -202,6 +202,13 @@ async def test_a_dossier_has_the_same_bytes_from_the_archive_and_from_the_page(
     assert answer.content == files[0].read_bytes()
 
 
+def test_dossiers_of_a_year_that_the_log_lacks_are_an_error(sealed_year, tmp_path):
+    words = ("--evidence", str(tmp_path), "--into", str(tmp_path / "to"))
+    result = run(sealed_year, tmp_path, "paper", "BVHTTDL/BGPB/2002", *words)
+    assert result.exit_code == 2
+    assert "BVHTTDL/BGPB/2002" in result.output
+
+
 def test_files_that_are_not_in_the_folder_are_named_and_nothing_is_written(
     sealed_year: Copy, tmp_path: Path
 ) -> None:

@@ -14,6 +14,7 @@ from services.portal.features.documents.dossier import build_dossier, render_clu
 from services.reporting.projections.awards.award_queries import read_awards
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
+from services.tools.auditing.papers import NoSuchDocumentError
 from thidua._language import both, concat
 from thidua.client.evidence import sha256_of
 from thidua.errors import RejectError
@@ -91,7 +92,7 @@ def write_dossiers(
     into: Path,
     details: Details | None = None,
 ) -> list[GeneratedDossier]:
-    """Write the dossier of every proposed unit as a new file."""
+    """Write the dossier of every proposed unit as a new file; raise :class:`NoSuchDocumentError` if there is none."""
     boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
     origin = archive.checkpoint.origin
     footer = provenance_at_position(
@@ -107,4 +108,6 @@ def write_dossiers(
                 path = into / dossier.name
                 write_document(path, dossier.to_zip(folder.read_files(unit, dossier.attached)))
                 written.append(GeneratedDossier(path, unit, dossier.missing))
+    if not written:
+        raise NoSuchDocumentError(cycle, position)
     return written
