@@ -2,18 +2,12 @@
 
 from __future__ import annotations
 
-import csv
-import io
 import re
 from collections import deque
 from html import unescape
-from typing import TYPE_CHECKING
 from urllib.parse import urldefrag, urljoin
 
 import httpx
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _LINK = re.compile(r'<a\s[^>]*?href="([^"]*)"')
 _VARIABLE = re.compile(r"(?<!bang)=[^&]*|(?<!bang=)\b([A-Z]{3}|[0-9a-f]{8,}|\d+)\b")
@@ -47,11 +41,3 @@ def linked_addresses(site: str) -> dict[str, str]:
 def media_type(response: httpx.Response) -> str:
     """Return a response's media type without its parameters."""
     return response.headers["content-type"].partition(";")[0]
-
-
-def table_headings(site: str, addresses: Iterable[str]) -> dict[str, list[str]]:
-    """Return the column headings of the Vietnamese pages' CSV downloads, which tell one table from another."""
-    tables = [a for a in addresses if re.fullmatch(r"/(?!en/|du-lieu-mo).*bang=[\w-]+\.csv", a)]
-    with httpx.Client(base_url=site, timeout=120, trust_env=False) as client:
-        texts = {address: client.get(address).content.decode("utf-8-sig") for address in tables}
-    return {address: next(csv.reader(io.StringIO(text))) for address, text in texts.items()}

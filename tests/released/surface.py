@@ -7,6 +7,7 @@ The public API of this checkout (commands, library, routes, settings, event type
 from __future__ import annotations
 
 import inspect
+import pkgutil
 import re
 import sys
 from importlib import import_module
@@ -22,7 +23,7 @@ from services import __main__ as processes
 from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.runtime.factories import FACTORIES
-from tests.released.library import library, modules
+from tests.released.library import library
 from tests.released.listings import write_listing
 from thidua.cli.app import app as thidua
 from thidua.contracts import CONTRACTS
@@ -83,8 +84,8 @@ def exits() -> Json:
     """Return the exit codes by name, and the exit code for each of the library's errors."""
     answers = import_module("thidua.cli.answers")
     errors = import_module("thidua.errors")
-    for module in modules():
-        import_module(module)
+    for module in pkgutil.walk_packages(import_module("thidua").__path__, "thidua."):
+        import_module(module.name)
 
     def below(kind: type) -> Iterator[type]:
         for one in kind.__subclasses__():
@@ -243,12 +244,12 @@ def _kind(schema: Json, document: Json) -> str:
     return str(schema.get("type", "any"))
 
 
-def surface(released: Json | None = None) -> Json:
-    """Return all parts of the API by name; library names are looked up at their paths in *released*."""
+def surface() -> Json:
+    """Return all parts of the API by name."""
     return {
         "commands": commands(),
         "exits": exits(),
-        "library": library(None if released is None else released["library"]),
+        "library": library(),
         "settings": settings(),
         "routes": routes(),
         "events": events(),

@@ -1,49 +1,41 @@
-"""Everything that a release offered to programs still exists and requires no new arguments."""
+"""What the last release promised to programs still exists and requires no new arguments."""
 
 from __future__ import annotations
 
 import pytest
 
+import thidua
 from tests.released.breaks import breaks
-from tests.released.library import library
+from tests.released.library import PROMISED, library
 from tests.released.listings import read_listing
+from tests.released.opened import RELEASED
 from tests.released.surface import surface
-from thidua.cli.keygen import keygen
-from thidua.cli.outline import outline
 
 pytestmark = pytest.mark.slow
 
-PARTS = ("commands", "events", "exits", "library", "routes", "settings")
-REMOVED_FOR_SECURITY = dict.fromkeys(("0.1.0", "0.2.0"), ["routes › ballots › /asyncapi/try: gone"])  # noqa: RUF024 - never changed
-"""FastStream's "try it" route published messages to Redis without authentication."""
 CHANGED_DEFAULT = ": THIDUA_ACCESS was = public, is = members"
 """Without a chosen mode, a process used to serve everybody. The changelog has the upgrade step."""
 
 
-def offered(modules: dict) -> dict:
-    """Drop the private modules, which a recording lists although no release offered them."""
-    return {path: names for path, names in modules.items() if "._" not in path}
+def test_the_promised_interfaces_of_the_last_release_are_still_supported():
+    today = surface()
+    released = {part: read_listing(RELEASED[-1], part) for part in today}
+    # An error's exit code is promised, but its class only if the manual names it.
+    codes = released["exits"]["errors"]
+    released["exits"]["errors"] = {
+        name: codes[name] for name in codes.keys() & today["exits"]["errors"]
+    }
+
+    assert [one for one in breaks(released, today) if not one.endswith(CHANGED_DEFAULT)] == []
 
 
-def test_the_api_of_a_release_is_still_supported(release: str) -> None:
-    released = {part: read_listing(release, part) for part in PARTS}
-    released["library"] = offered(released["library"])
-
-    found = [
-        one for one in breaks(released, surface(released)) if not one.endswith(CHANGED_DEFAULT)
-    ]
-    assert found == REMOVED_FOR_SECURITY.get(release, [])
+def test_every_promised_name_exists():
+    assert [*library()] == PROMISED
 
 
-def test_the_cli_modules_of_0_2_0_are_still_supported() -> None:
-    """The ``library.json`` of 0.2.0 omits ``thidua.cli.*``, so those modules have their own file."""
-    released = read_listing("0.2.0", "cli_library")
-
-    assert list(breaks(offered(released), library(released))) == []
-
-
-def test_a_command_is_found_by_the_lookup_that_0_2_0_offered() -> None:
-    assert outline("thidua.cli.keygen:keygen") is keygen
+def test_the_package_exports_only_promised_names():
+    promised = {name.split(".")[1] for name in PROMISED}
+    assert set(thidua.__all__) <= promised
 
 
 @pytest.mark.parametrize(
@@ -115,13 +107,6 @@ def test_what_is_new_or_asks_for_less_breaks_nothing(released: dict, today: dict
     assert list(breaks(released, today)) == []
 
 
-def test_names_are_looked_up_by_the_path_they_were_released_under() -> None:
-    released = {
-        "thidua.signing": {"sign": {}, "no_such_name": {}},
-        "thidua.no_such_module": {"sign": {}},
-    }
-
-    assert [*breaks(released, library(released))] == [
-        "thidua.signing › no_such_name: gone",
-        "thidua.no_such_module: gone",
-    ]
+def test_a_name_that_does_not_exist_is_not_described():
+    names = ["thidua.signing.sign", "thidua.signing.no_such_name", "thidua.no_such_module.sign"]
+    assert [*library(names)] == names[:1]

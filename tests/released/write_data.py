@@ -20,10 +20,6 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 import redis
-from thidua.outbox import Outbox
-from thidua.publishing import DoorClient, Publisher
-from thidua.sending import PublisherClient
-from thidua.uploading import EvidenceClient
 from typer.testing import CliRunner
 
 from services.tools.scenarios.format import read_scenario
@@ -36,7 +32,7 @@ from tests.audit.persons import REFS, row
 from tests.audit.sealed import sealed
 from tests.door.evidence.files import pdf
 from tests.released.drafts import request_draft
-from tests.released.links import linked_addresses, table_headings
+from tests.released.links import linked_addresses
 from tests.released.listings import write_listing
 from tests.released.mistakes import played_with_mistakes
 from tests.released.write_browser import record_browser
@@ -53,6 +49,10 @@ from tests.support.paths import SEED
 from tests.tools.backup.houses import at_rest, create_installation
 from thidua import browser
 from thidua.cli.app import app as commands
+from thidua.client.door_client import DoorClient, Publisher
+from thidua.client.outbox import Outbox
+from thidua.client.publisher_client import PublisherClient
+from thidua.client.uploads import EvidenceClient
 from thidua.custody.recount import recount
 from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey, possession_proof
@@ -108,9 +108,7 @@ def system(folder: Path, target: Path) -> None:
         )
         if done.exit_code:
             raise SystemExit(done.output)
-        links = linked_addresses(box.site)
-        for name, found in (("links", links), ("tables", table_headings(box.site, links))):
-            write_listing(target, name, found)
+        write_listing(target, "links", linked_addresses(box.site))
         served = {
             "draft": draft,
             "outcome": get_json(box, f"/v1/outcome?cycle={CYCLE}"),
