@@ -265,7 +265,8 @@ class ReadTokenIssued(RegistryEvent):
     """
     An auditor or a program may read a members-only installation, until the end of *valid_to* if that is given.
 
-    *digest* is the base64url SHA-256 digest of a secret token, which is handed over outside the log. A read
+    The secret token is ``thidua-read-`` followed by 32 random bytes in base64url, and is handed over outside
+    the log. *digest* is the SHA-256 digest of its whole text, in base64url without padding. A read
     token can neither publish nor open evidence files. One with the purpose ``calendar`` reads only the units'
     calendars.
     """
