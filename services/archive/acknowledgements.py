@@ -12,8 +12,8 @@ import json
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua.atomic_files import write_whole
 from thidua.audit.checks import Verdict
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -7,9 +7,9 @@ from collections import Counter
 from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua.atomic_files import write_whole
 from thidua.audit._caveats import Severity
 from thidua.audit.checks import CHECKS, Verdict
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from pathlib import Path

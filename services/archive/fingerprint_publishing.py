@@ -16,9 +16,9 @@ from services.reporting.fingerprint import (
     projection_versions,
 )
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from thidua.atomic_files import write_whole
 from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.prints import FOLDER, PublishedPrints
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

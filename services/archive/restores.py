@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 import structlog
 
+from thidua.atomic_files import write_whole
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import LogRestored
@@ -22,7 +23,6 @@ from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
 from thidua.service._background import BackgroundTask
 from thidua.signing import payload_of
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -18,12 +18,12 @@ import structlog
 from services.archive.acknowledgements import unacknowledged_failures
 from services.archive.check_results import check_result_from_report, read_checks, store_check
 from services.archive.fingerprint_publishing import are_fingerprints_published, task_while_idle
+from thidua.atomic_files import write_whole
 from thidua.audit.checks import Verdict
 from thidua.clock import format_instant, parse_instant
 from thidua.errors import RetryError
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import write_policy
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from thidua._ownership import copy_owner
+from thidua.atomic_files import sync_folders, write_whole
 from thidua.signing import SigningKey
 from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog._log_keys import LOG_KEYS, names_key, write_log_keys
@@ -15,7 +16,6 @@ from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.prints import read_prints
 from thidua.tlog.tiles import CHECKPOINT, KEPT, TileFolder, kept_path, read_inside
-from thidua.tlog.writing import sync_folders, write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

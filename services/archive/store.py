@@ -21,6 +21,7 @@ import structlog
 
 from services.archive.sealed_state import VerifierStateCache
 from thidua._ownership import copy_owner
+from thidua.atomic_files import write_whole
 from thidua.audit.authentic import NotAuthenticError
 from thidua.errors import LogCorruptError, RetryError, StopError, ThiduaError
 from thidua.journal import Journal
@@ -42,7 +43,7 @@ from thidua.tlog.notes import (
     unsigned,
 )
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, kept_path, read_inside
-from thidua.tlog.writing import TileWriter, write_whole
+from thidua.tlog.writing import TileWriter
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

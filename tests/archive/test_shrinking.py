@@ -18,6 +18,7 @@ from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.create import copy_archive_files
 from services.tools.backup.manifest import ARCHIVE
 from tests.reporting.archives import ORIGIN, archive_in, signer
+from thidua.atomic_files import write_whole
 from thidua.log.entry import write_recorded
 from thidua.tlog.addresses import read_address
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -33,7 +34,6 @@ from thidua.tlog.tiles import (
     kept_path,
     tile_path,
 )
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable

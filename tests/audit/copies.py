@@ -9,12 +9,13 @@ from typing import TYPE_CHECKING
 from services.reporting.fingerprint import projection_versions
 from services.reporting.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
+from thidua.atomic_files import write_whole
 from thidua.audit.verifying import Task, verify
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import read_checkpoint, unsigned
 from thidua.tlog.prints import FOLDER, PublishedPrints, read_prints
 from thidua.tlog.tiles import CHECKPOINT, KEPT, TileFolder, kept_path
-from thidua.tlog.writing import TileWriter, write_whole
+from thidua.tlog.writing import TileWriter
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -11,13 +11,13 @@ import shutil
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua.atomic_files import write_whole
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import Algorithm, SigningKey
 from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import NoteSigner, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, KEPT, bundle_path, tile_path, write_bundle
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from pathlib import Path

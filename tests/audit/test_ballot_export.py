@@ -10,6 +10,7 @@ from typer.testing import CliRunner
 
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.reporting.secret_ballot import counted, entries
+from thidua.atomic_files import write_whole
 from thidua.audit.secret_ballots import archives_in
 from thidua.cli.app import main
 from thidua.cli.ballot import app
@@ -18,7 +19,7 @@ from thidua.log import read_entry
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner, unsigned
 from thidua.tlog.tiles import CHECKPOINT
-from thidua.tlog.writing import TileWriter, write_whole
+from thidua.tlog.writing import TileWriter
 from thidua.voting.exporting import Archives
 from thidua.voting.verifying import verify_archive
 

@@ -10,6 +10,7 @@ import pytest
 import typer
 
 from tests.audit.signed_log import SignedLog, signed_log
+from thidua.atomic_files import write_whole
 from thidua.audit import _download
 from thidua.audit.fetching import ArchiveAwayError, fetch
 from thidua.cli._archive_source import exit_on_archive_error
@@ -20,7 +21,7 @@ from thidua.tlog.notes import unsigned
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, WIDTH
-from thidua.tlog.writing import TileWriter, write_whole
+from thidua.tlog.writing import TileWriter
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -156,7 +157,7 @@ def test_a_listing_cannot_name_a_file_outside_the_copy(kept, tmp_path):
     names = ["../escaped", "checkpoints/../../escaped", "checkpoints/000000000001/../../../escaped"]
     kept.site.instead[""] = "\n".join([CHECKPOINT, *names, ""]).encode()
     with _download.connect(URL, kept.site) as remote:
-        assert remote.copy_notes(tmp_path / "copy", 10)
+        remote.copy_notes(tmp_path / "copy", 10)
     assert kept.site.asked == [""]
 
 

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.audit.manipulations import FAILS, MANIPULATIONS, Manipulation, tail_cut
+from thidua.atomic_files import write_whole
 from thidua.audit.checks import Verdict
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from tests.audit.copies import Copy

@@ -17,11 +17,11 @@ import redis
 
 from services.archive.store import PUBLIC, Archive, SealedLog
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
+from thidua import atomic_files
 from thidua.audit.authentic import Authenticity
 from thidua.log import Names
 from thidua.testing.servers import own_redis
 from thidua.testing.waiting import wait_until
-from thidua.tlog import writing
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import read_checkpoint
@@ -114,7 +114,7 @@ class Disk:
         self.room: float = float("inf")
         self._fault = fault
         self._fsync = os.fsync
-        monkeypatch.setattr(writing.os, "fsync", self.fsync)
+        monkeypatch.setattr(atomic_files.os, "fsync", self.fsync)
 
     def fsync(self, descriptor: int) -> None:
         self.room -= 1

@@ -16,12 +16,13 @@ from services.reporting.fingerprint import projection_versions
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from tests.bench.figures import Report
 from tests.bench.load import ORIGIN, Cluster
+from thidua.atomic_files import write_whole
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner, unsigned
 from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.prints import PublishedPrints
 from thidua.tlog.tiles import CHECKPOINT, kept_path
-from thidua.tlog.writing import TileWriter, write_whole
+from thidua.tlog.writing import TileWriter
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -20,14 +20,14 @@ from typing import TYPE_CHECKING, BinaryIO, Final, Literal
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type
 from services.door.evidence.store import (
-    sync_folder,
     translate_disk_full,
     upload_id,
-    write_and_fsync,
 )
 from services.parser_runner import ParserLimitError
 from thidua._file_types import extension_matches
+from thidua.atomic_files import replacing
 from thidua.client.evidence import sha256_of
+from thidua.operating_system import sync_folder
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
@@ -220,7 +220,6 @@ class UploadSpool:
 
     def _write_file(self, name: str, kind: str, content: object) -> None:
         temporary = self.folder / f"{name}.{kind}.{os.getpid()}"
-        with translate_disk_full(self.folder):
-            write_and_fsync(temporary, [json.dumps(content, ensure_ascii=False).encode()])
-            temporary.replace(self._upload_path(name, kind))
-            sync_folder(self.folder)
+        path = self._upload_path(name, kind)
+        with translate_disk_full(self.folder), replacing(path, draft=temporary) as file:
+            file.write(json.dumps(content, ensure_ascii=False).encode())

@@ -20,8 +20,10 @@ from tempfile import NamedTemporaryFile
 from typing import TYPE_CHECKING, Final, Protocol
 
 from thidua._file_types import EXTENSIONS
+from thidua.atomic_files import replacing
 from thidua.client.evidence import pieces, sha256_of
 from thidua.errors import RetryError, StopError
+from thidua.operating_system import sync_folder
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -210,11 +212,10 @@ class FolderStore:
         # The process id keeps the temporary files of concurrent writers of the same content apart.
         temporary = self.folder / "writing" / f"{name}.{os.getpid()}"
         with translate_disk_full(self.folder):
-            write_and_fsync(temporary, content)
             path.parent.mkdir(parents=True, exist_ok=True)
-            temporary.replace(path)
-            for folder in (path.parent, path.parent.parent):
-                sync_folder(folder)
+            with replacing(path, draft=temporary) as file:
+                file.writelines(content)
+            sync_folder(path.parent.parent)
 
 
 def copy_upload(
@@ -267,24 +268,6 @@ def deletion_lock(spool_folder: Path, *, exclusive: bool = False) -> Iterator[No
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX if exclusive else fcntl.LOCK_SH)
         yield
-    finally:
-        os.close(descriptor)
-
-
-def write_and_fsync(path: Path, content: Iterable[bytes]) -> None:
-    """Create or overwrite a file and fsync it."""
-    with path.open("wb") as file:
-        for chunk in content:
-            file.write(chunk)
-        file.flush()
-        os.fsync(file.fileno())
-
-
-def sync_folder(folder: Path) -> None:
-    """Flush a folder's directory entries to disk."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
     finally:
         os.close(descriptor)
 

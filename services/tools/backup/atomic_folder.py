@@ -22,8 +22,8 @@ from services.tools.backup.manifest import (
     size_and_sha256,
 )
 from thidua._language import both, concat, english
+from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError, RetryError, StopError
-from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

@@ -12,11 +12,12 @@ from services.door.evidence.store import FileUsageRecord, store_upload
 from services.tools.backup.evidence_copy import EVIDENCE, evidence_recorded_as_stored
 from services.tools.backup.restore_files import PUBLIC_FILE_MODE, copy_tree
 from services.tools.operations.recovery.committed_log import read_committed_entries
+from thidua.atomic_files import write_whole
 from thidua.log import read_entry
 from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.notes import unsigned
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, kept_path
-from thidua.tlog.writing import TileWriter, write_whole
+from thidua.tlog.writing import TileWriter
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from services.archive.store import PUBLIC
 from services.tools.backup.redis_state import PendingEvent
 from services.tools.operations.recovery.restore_log import NotRestoredError, verify_for_restore
+from thidua.atomic_files import write_whole
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.log import read_entry
 from thidua.tlog._key_fingerprint import LOG_KEY
@@ -16,7 +17,7 @@ from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH
-from thidua.tlog.writing import TileWriter, write_whole
+from thidua.tlog.writing import TileWriter
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -10,8 +10,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.health.backup_marker import FILE, BackupMarker, Proof, read_marker
+from thidua.atomic_files import write_whole
 from thidua.clock import format_instant
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from datetime import datetime

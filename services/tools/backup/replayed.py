@@ -10,9 +10,9 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 from services.tools.backup.evidence_copy import StoredEvidence
 from services.tools.backup.history import LogEnd
 from services.tools.backup.manifest import ARCHIVE, ManifestFile, ManifestFingerprints
+from thidua.atomic_files import write_whole
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.tiles import TILES
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

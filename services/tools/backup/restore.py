@@ -118,6 +118,7 @@ from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from services.tools.operations.suggestions import operator_command
 from thidua._language import both, concat, labelled
 from thidua._ownership import copy_owner
+from thidua.atomic_files import write_whole
 from thidua.cli._help import command_help
 from thidua.cli._progress import progress_bar
 from thidua.cli.answers import AsJson, note, show
@@ -127,7 +128,6 @@ from thidua.log.redis_log import RedisLog
 from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.tlog.tiles import TileFolder
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator

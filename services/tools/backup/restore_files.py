@@ -33,8 +33,8 @@ from services.tools.operations.founding.new_log import PRIVATE, RECORD
 from services.tools.operations.keys.door_key_files import FORMER_KEYS
 from services.tools.operations.keys.retired_secrets import RETIRED_FILE
 from thidua._language import both, concat, english
+from thidua.atomic_files import replacing, sync_folders
 from thidua.errors import RejectError
-from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -181,23 +181,19 @@ def _evidence_folders(evidence: Path | None) -> Iterator[Path]:
 def copy_tree(source: Path, target: Path, mode: int) -> int:
     """Copy a folder's files, sync them to disk, and return their number."""
     files = list_own_files(source)
+    folders: set[Path] = set()
     for path in files:
         destination = target / path.relative_to(source)
         destination.parent.mkdir(parents=True, exist_ok=True)
-        copy_file(path, destination, mode)
-    sync_folders({(target / path.relative_to(source)).parent for path in files})
+        copy_file(path, destination, mode, folders)
+    sync_folders(folders)
     return len(files)
 
 
-def copy_file(source: Path, target: Path, mode: int) -> None:
+def copy_file(source: Path, target: Path, mode: int, folders: set[Path] | None = None) -> None:
     """Copy a file atomically, through a temporary name."""
-    draft = target.with_name(f"{target.name}.part")
-    draft.touch(mode=PRIVATE)
-    shutil.copyfile(source, draft)
-    draft.chmod(mode)
-    with draft.open("rb") as file:
-        os.fsync(file.fileno())
-    draft.replace(target)
+    with source.open("rb") as original, replacing(target, mode=mode, folders=folders) as copy:
+        shutil.copyfileobj(original, copy)
 
 
 def chown_to_folder_owner(folder: Path) -> None:

@@ -27,7 +27,7 @@ from services.tools.caretaker.alert_rules import (
     track_incidents,
 )
 from services.tools.operations.suggestions import DIRECT, Installation
-from thidua.tlog.writing import write_whole
+from thidua.atomic_files import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

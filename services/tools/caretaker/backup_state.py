@@ -8,7 +8,7 @@ from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, ValidationErro
 
 from services.tools.backup.history import LogEnd
 from services.tools.caretaker.running_time import RunningTime
-from thidua.tlog.writing import write_whole
+from thidua.atomic_files import write_whole
 
 if TYPE_CHECKING:
     from datetime import datetime

@@ -60,13 +60,13 @@ from services.tools.operations.log.log_commands import (
 )
 from services.tools.vault.backup import read_vault_backup, write_vault_backup
 from thidua._language import both, concat
+from thidua.atomic_files import sync_folders
 from thidua.cli._terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
 from thidua.service._bucket import BucketUnavailableError
 from thidua.service.garbage_collection import collect_seldom
 from thidua.tlog._log_keys import LOG_KEYS
-from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

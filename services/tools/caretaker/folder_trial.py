@@ -17,10 +17,10 @@ from services.tools.operations.provisioning.secrets_folder import APPLICATION_UI
 from services.tools.operations.suggestions import Installation
 from thidua._language import both, concat, message_of
 from thidua._os_errors import os_reason
+from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from services.tools.backup.mounts import Mount

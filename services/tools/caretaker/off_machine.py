@@ -12,8 +12,8 @@ from services.tools.backup.destination import MOUNT_MARKER, is_confirmed, log_id
 from services.tools.backup.mounts import find_mount
 from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
 from thidua._language import both, concat
+from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

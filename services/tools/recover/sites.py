@@ -24,10 +24,10 @@ from services.tools.serve.deployment import deployment
 from services.tools.serve.settings import backup_folders, repair_environment, service_environment
 from services.tools.serve.site_address import CERTIFICATE, LISTEN
 from thidua._language import Bilingual, both, concat
+from thidua.atomic_files import write_whole
 from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
 from thidua.service.embedded_redis import LOOPBACK
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

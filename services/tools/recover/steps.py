@@ -35,9 +35,9 @@ from services.tools.recover.surroundings import survey
 from services.tools.vault.backup import restore as restore_vault
 from services.tools.vault.store import VaultInUseError
 from thidua._language import both, concat, join
+from thidua.atomic_files import write_whole
 from thidua.cli._terminal import echo
 from thidua.errors import RejectError, ThiduaError
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

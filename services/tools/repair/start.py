@@ -14,8 +14,8 @@ from services.tools.repair.inessential import check_usage_records, find_warnings
 from services.tools.repair.log_keys import check_log_keys
 from services.tools.repair.redis_files import check_redis_files
 from thidua._language import both, concat
+from thidua.atomic_files import write_whole
 from thidua.tlog.tiles import CHECKPOINT
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable

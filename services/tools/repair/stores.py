@@ -20,12 +20,12 @@ from services.tools.operations.provisioning.secrets_folder import FOUNDING
 from services.tools.operations.stores.partition import configured_names
 from services.tools.operations.stores.redis_connection import run_with_redis
 from services.tools.operations.suggestions import Installation
+from thidua.atomic_files import replacing, sync_folders, write_whole
 from thidua.clock import WallClock
 from thidua.errors import ThiduaError
 from thidua.log.redis_log import RedisLog
 from thidua.service._sentinel import is_sentinel_url
 from thidua.tlog._key_fingerprint import read_claimed_policy
-from thidua.tlog.writing import sync_folders, write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -131,14 +131,12 @@ class Stores:
         folder = Path(tempfile.mkdtemp(prefix=prefix, dir=self.root / DAMAGED))
         try:
             for path in existing:
-                with path.open("rb") as source, (folder / path.name).open("wb") as copy:
+                with path.open("rb") as source, replacing(folder / path.name) as copy:
                     shutil.copyfileobj(source, copy)
-                    copy.flush()
-                    os.fsync(copy.fileno())
         except OSError:
             shutil.rmtree(folder)
             raise
-        sync_folders([folder, folder.parent])
+        sync_folders([folder.parent])
 
     def set_aside(self, *paths: Path) -> None:
         """Keep a copy of *paths*, and delete them."""

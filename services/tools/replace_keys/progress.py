@@ -9,7 +9,7 @@ from pydantic import BaseModel, ConfigDict
 
 from services.tools.operations.founding.founding_record import UNFINISHED_REPLACEMENT
 from thidua._ownership import copy_owner
-from thidua.tlog.writing import write_whole
+from thidua.atomic_files import write_whole
 
 if TYPE_CHECKING:
     from pathlib import Path

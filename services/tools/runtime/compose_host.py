@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import both, concat
+from thidua.atomic_files import write_whole
 from thidua.errors import StopError
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from pathlib import Path

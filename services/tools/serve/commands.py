@@ -54,11 +54,11 @@ from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.form import ask_in_browser
 from services.tools.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
 from thidua._language import both, concat, join, labelled
+from thidua.atomic_files import write_whole
 from thidua.cli._help import command_help
 from thidua.cli._terminal import LANGUAGE_VARIABLE, chosen_language, echo
 from thidua.cli.answers import fail, note
 from thidua.service.embedded_redis import LOOPBACK, free_port
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -12,9 +12,9 @@ from services.tools.operations.founding.new_log import (
     write_genesis_record,
 )
 from services.tools.setup.identity import AUTHORITY, FOUNDED_AT, NAME, NAME_EN, OFFICE, ORIGIN
+from thidua.atomic_files import sync_folders
 from thidua.contracts.units import RecordingOfficeNamed
 from thidua.service.settings import Settings
-from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -14,6 +14,7 @@ import httpx
 
 from thidua._language import both, concat, english
 from thidua._network import Transport
+from thidua.atomic_files import sync_folders, write_whole
 from thidua.audit._newer_key import NEWER_KEY
 from thidua.client._answers import NoVerdictError, foreign_answer, naming_certificate, read_answer
 from thidua.client._retry_after import parse_retry_after
@@ -48,7 +49,7 @@ from thidua.tlog.tiles import (
     read_bundle,
     read_inside,
 )
-from thidua.tlog.writing import TileWriter, sync_folders, write_whole
+from thidua.tlog.writing import TileWriter
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -211,23 +212,10 @@ class RemoteArchive:
         delete_partials(folder, newest.size)
         return newest.size
 
-    def copy_notes(self, folder: Path, size: int) -> bool:
-        """
-        Download the archive's older signed checkpoints and published read-model hashes, up to the log position *size*.
-
-        Servers before release 0.3.0 cannot list these files. For them, only the latest hashes are fetched and
-        ``False`` is returned.
-        """
-        try:
-            lines = (
-                self._download(f"?size={size}", _MAX_LISTING_BYTES, _parse_listing)
-                .decode()
-                .splitlines()
-            )
-        except _NotFoundError:
-            if self._copy_from_old_server(folder, size):
-                return False
-            raise
+    def copy_notes(self, folder: Path, size: int) -> None:
+        """Download the archive's older signed checkpoints and published read-model hashes, up to the log position *size*."""
+        listing = self._download(f"?size={size}", _MAX_LISTING_BYTES, _parse_listing)
+        lines = listing.decode().splitlines()
         # The pattern also keeps a hostile listing from naming a path outside the folder.
         paths = [
             line
@@ -243,7 +231,6 @@ class RemoteArchive:
         if LOG_KEYS in lines:
             write_whole(folder / LOG_KEYS, write_log_keys(self.download_log_keys()))
         sync_folders(written)
-        return True
 
     def renew_notes(self, folder: Path, key: NoteKey) -> None:
         """Download again those of the copy's notes that were fetched before *key* countersigned them."""
@@ -280,22 +267,6 @@ class RemoteArchive:
             if not any(checkpoint.signed_by(key)[0] for key in former):
                 raise
         return checkpoint.size
-
-    def _copy_from_old_server(self, folder: Path, size: int) -> bool:
-        """
-        Copy the latest fingerprints from a server that has no listing, and return whether it is such a server.
-
-        Its 404 looks like a gateway's. But it also lacks the key file, and it does serve its fingerprints.
-        """
-        with suppress(_NotFoundError):
-            self._download(LOG_KEY, MOST_NOTE_BYTES, _parse_log_key)
-            return False
-        for position in range(size, max(size - WIDTH, 0), -1):
-            path = f"{PRINTS}/{position:012d}"
-            with suppress(_NotFoundError):
-                write_whole(folder / path, self._download_notes(path))
-                return True
-        return False
 
     def _is_local_file_up_to_date(self, folder: Path, path: str) -> bool:
         """

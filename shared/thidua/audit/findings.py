@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
+from thidua.atomic_files import replacing
 from thidua.audit._caveats import Caveat, Severity
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.errors import StopError
@@ -140,11 +141,9 @@ class Done:
         """Mark a range of entries as verified and save the file."""
         self.shares.add(share)
         if self._path is not None:
-            target = self._path.resolve()
-            temporary = target.with_name(f"{target.name}.tmp")
             state = {"head": self._head, "shares": sorted(self.shares)}
             try:
-                temporary.write_text(json.dumps(state), encoding="utf-8")
-                temporary.replace(target)
+                with replacing(self._path.resolve()) as file:
+                    file.write(json.dumps(state).encode())
             except OSError as error:
                 raise ResumeFileError(self._path, os_reason(error)) from None

@@ -9,6 +9,7 @@ import typer
 
 from thidua._language import both, concat
 from thidua._network import Transport
+from thidua.atomic_files import write_whole
 from thidua.audit._download import connect
 from thidua.audit.verifying import policy_in
 from thidua.cli._archive_source import is_url
@@ -18,7 +19,6 @@ from thidua.client.identity import UnsetError
 from thidua.tlog._key_fingerprint import find_policy, parse_key_fingerprint, require_fingerprint
 from thidua.tlog._log_keys import is_superseded, read_log_keys, update_policy_file
 from thidua.tlog.policy import write_policy
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
 from thidua._ownership import create_for_folder_owner
+from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
 from thidua.operating_system import locked
 from thidua.text_files import as_utf8
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -8,7 +8,7 @@ directory, or the user's configuration file (``$XDG_CONFIG_HOME/thidua/config.to
 from __future__ import annotations
 
 import re
-import shutil
+import stat
 import tomllib
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Final
 from thidua._given_files import read_file
 from thidua._language import both, concat
 from thidua._os_errors import os_reason
-from thidua._ownership import copy_owner
+from thidua.atomic_files import replacing
 from thidua.client._access import sign_session
 from thidua.client.client_proof import ClientProof, _trust_authority, read_certificate, read_token
 from thidua.client.door_client import DoorClient, Publisher
@@ -497,15 +497,10 @@ def _is_path(name: str, value: str) -> bool:
 
 def change_settings(path: Path, changed: Mapping[str, str]) -> None:
     """Update values in a settings file atomically, leaving its other lines unchanged. A link stays a link."""
+    import tomlkit  # noqa: PLC0415 - slow to import, and needed only when a key changes
+
     path = path.resolve()
-    lines = as_utf8(read_file(path)).decode().splitlines()
-    for name, value in changed.items():
-        escaped = value.replace("\\", "\\\\").replace('"', '\\"')
-        lines = [
-            f'{name} = "{escaped}"' if re.match(rf"\s*{name}\s*=", line) else line for line in lines
-        ]
-    temporary = path.with_suffix(".new")
-    temporary.write_text("\n".join(lines) + "\n", encoding="utf-8")
-    shutil.copymode(path, temporary)
-    copy_owner(path, temporary)
-    temporary.replace(path)
+    settings = tomlkit.parse(as_utf8(read_file(path)))
+    settings.update({name: value for name, value in changed.items() if name in settings})
+    with replacing(path, mode=stat.S_IMODE(path.stat().st_mode), owner_of=path) as file:
+        file.write(settings.as_string().encode())

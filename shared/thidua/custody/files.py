@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from thidua._given_files import read_file
 from thidua._language import both, concat
+from thidua.atomic_files import replacing
 from thidua.errors import RejectError, RetryError
 from thidua.operating_system import sync_folder
 
@@ -53,13 +54,11 @@ def write_private(path: Path, data: bytes) -> None:
     """
     try:
         path.parent.mkdir(parents=True, exist_ok=True, mode=_PRIVATE_FOLDER_MODE)
-        descriptor, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
-        with os.fdopen(descriptor, "wb") as file:
+        # A private name of its own, by which the erasure finds what a crash has left.
+        descriptor, draft = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
+        os.close(descriptor)
+        with replacing(path, draft=Path(draft)) as file:
             file.write(data)
-            file.flush()
-            os.fsync(file.fileno())
-        Path(temporary).replace(path)
-        sync_folder(path.parent)
     except OSError as error:
         raise PrivateFileError(path, error.strerror or str(error)) from None
 

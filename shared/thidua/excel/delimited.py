@@ -10,7 +10,6 @@ from __future__ import annotations
 import csv
 import io
 import re
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from typing import Final
 
 from thidua.excel.faults import SheetCode, WorkbookError
@@ -19,6 +18,7 @@ from thidua.excel.headings import headings_of
 from thidua.excel.legacy import broken_text
 from thidua.excel.scanning import Bounds, SheetFacts
 from thidua.excel.sheet import Sheet
+from thidua.text_files import as_utf8
 
 NAME: Final = "CSV"
 """The sheet name used in error messages for a delimited file."""
@@ -46,14 +46,14 @@ def sheet_of(raw: bytes) -> Sheet:
 
 
 def _decode_unicode_text(raw: bytes) -> str:
-    if raw.lstrip().startswith((b"<", b"\xef\xbb\xbf<")):
+    raw = as_utf8(raw)
+    if raw.lstrip().startswith(b"<"):
         # Some programs save a web page with a workbook's file extension.
         raise WorkbookError(SheetCode.FILE_NOT_XLSX, _EXPECTED, "HTML, XML")
-    is_utf16 = raw.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     try:
-        text = raw.decode("utf-16" if is_utf16 else "utf-8-sig")
+        text = raw.decode()
     except UnicodeDecodeError:
-        is_text = not is_utf16 and not _CONTROLS.search(raw.decode("latin-1"))
+        is_text = not _CONTROLS.search(raw.decode("latin-1"))
         code = SheetCode.CSV_NOT_UNICODE if is_text else SheetCode.FILE_NOT_XLSX
         raise WorkbookError(code, "" if is_text else _EXPECTED) from None
     if _CONTROLS.search(text):

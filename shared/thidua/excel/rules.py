@@ -7,7 +7,6 @@ They are collected from events and stored in the workbook.
 from __future__ import annotations
 
 import json
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from decimal import Decimal
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, Literal, cast
@@ -27,6 +26,7 @@ from thidua.errors import RejectError, ThiduaError
 from thidua.excel._replay import Attributes, ReplayedYear, read_attributes
 from thidua.excel.faults import quoted
 from thidua.signing import parse_jws
+from thidua.text_files import as_utf8
 from thidua.words._targets import describe_counted_years
 
 if TYPE_CHECKING:
@@ -161,10 +161,7 @@ def read_events(path: Path) -> list[RawEvent]:
     ``EventsFileError``.
     """
     try:
-        raw = read_file(path, MAX_EVENTS_FILE)
-        # PowerShell writes UTF-16, and Notepad writes UTF-8 with a byte order mark.
-        is_utf16 = raw.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
-        text = raw.decode("utf-16" if is_utf16 else "utf-8-sig")
+        text = as_utf8(read_file(path, MAX_EVENTS_FILE)).decode()
     except OSError as error:
         raise EventsFileError(path, 0, error.strerror or str(error)) from None
     except UnicodeDecodeError as error:
@@ -353,7 +350,3 @@ def _find_single_cycle_in_events(events: tuple[RawEvent, ...]) -> str:
         )
         raise RulesMissingError(which)
     return subjects[0]
-
-
-# Former names, which released programs import.
-Told = RawEvent

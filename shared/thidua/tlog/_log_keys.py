@@ -10,11 +10,11 @@ from contextlib import suppress
 from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
+from thidua.atomic_files import write_whole
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, read_note
 from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.tiles import read_inside
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

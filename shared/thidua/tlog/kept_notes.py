@@ -15,10 +15,10 @@ from gzip import compress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua._os_errors import os_reason
+from thidua.atomic_files import write_whole
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.tiles import read_inside
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -16,11 +16,11 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from thidua.atomic_files import write_whole
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import EMPTY_ROOT, HASH_SIZE, consistent
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint, unsigned
 from thidua.tlog.proofs import MOST_HASHES
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import os
 from typing import TYPE_CHECKING
 
-from thidua.operating_system import sync_folder
+from thidua.atomic_files import sync_folders, write_whole
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import EMPTY_ROOT, leaf_hash, root_of
 from thidua.tlog.tiles import (
@@ -18,34 +17,8 @@ from thidua.tlog.tiles import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Sequence
     from pathlib import Path
-
-
-def write_whole(path: Path, data: bytes, *, folders: set[Path] | None = None) -> None:
-    """
-    Write *data* to *path* atomically, so that readers see the old or the new content, even after a crash.
-
-    If *folders* is given, the parent folder is added to it so that the caller can sync once for many files.
-    Otherwise the folder is synced immediately.
-    """
-    path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = path.with_name(f"{path.name}.tmp")
-    with temporary.open("wb") as file:
-        file.write(data)
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.replace(path)
-    if folders is None:
-        sync_folders({path.parent})
-    else:
-        folders.add(path.parent)
-
-
-def sync_folders(folders: Iterable[Path]) -> None:
-    """Flush the directory entries of *folders* to disk."""
-    for folder in folders:
-        sync_folder(folder)
 
 
 class TileWriter:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import os
 from contextlib import closing
 from pathlib import Path
 from typing import Final
@@ -16,6 +15,7 @@ from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from services.tools.operations.suggestions import operator_command, with_commands
 from thidua._language import both, concat
 from thidua._release import development_warning
+from thidua.atomic_files import replacing, write_whole
 from thidua.cli.answers import note
 from thidua.client.door_client import Publisher
 from thidua.client.receipts import DOOR
@@ -35,7 +35,6 @@ from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
-from thidua.tlog.writing import write_whole
 
 PRIVATE: Final = 0o600
 _SET_UP_IDS: Final[dict[type[EventData], str]] = {
@@ -115,16 +114,9 @@ def load_or_create_key(path: Path, algorithm: Algorithm) -> SigningKey:
     """Load the private key at *path*, first creating it with owner-only permissions if it does not exist."""
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True)
-        # Write through a temporary file, so that a crash cannot leave an empty key that would never be
-        # replaced.
-        temporary = path.with_name(f"{path.name}.new")
-        with os.fdopen(
-            os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, PRIVATE), "wb"
-        ) as f:
-            f.write(SigningKey.generate(algorithm).to_pem())
-            f.flush()
-            os.fsync(f.fileno())
-        temporary.rename(path)
+        # A crash must not leave an empty key, which would never be replaced.
+        with replacing(path, mode=PRIVATE) as file:
+            file.write(SigningKey.generate(algorithm).to_pem())
     return SigningKey.from_pem(path.read_bytes())
 
 

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from urllib.parse import quote
 
 from services.tools.operations.founding.new_log import load_or_create_key
+from thidua.atomic_files import write_whole
 from thidua.errors import MalformedError
 from thidua.operating_system import sync_folder
 from thidua.signing import Algorithm, SigningKey
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,7 +11,7 @@ from pydantic import AwareDatetime, BaseModel, ConfigDict, ValidationError
 
 from thidua._language import both
 from thidua._ownership import copy_owner
-from thidua.tlog.writing import write_whole
+from thidua.atomic_files import write_whole
 
 if TYPE_CHECKING:
     from pathlib import Path

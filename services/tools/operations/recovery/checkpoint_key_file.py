@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import os
 from typing import TYPE_CHECKING
 
 from services.archive.signer import parse_checkpoint_signer
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, POLICY_FILE, PRIVATE
 from services.tools.operations.recovery.restore_log import KeyMismatchError
 from thidua._ownership import copy_owner
+from thidua.atomic_files import replacing, write_whole
 from thidua.errors import MalformedError
-from thidua.operating_system import sync_folder
 from thidua.tlog._log_keys import LOG_KEYS, update_policy_file, write_log_keys
 from thidua.tlog.policy import Policy
-from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -49,16 +47,8 @@ def load_current_signer(folder: Path, log_keys: Sequence[NoteKey]) -> NoteSigner
 
 def store_checkpoint_keys(folder: Path, newest_first: Sequence[SigningKey]) -> None:
     """Replace the file atomically. Under Compose, the next start links it into the archive's container."""
-    path = folder / CHECKPOINT_KEY
-    draft = path.with_name(f"{path.name}.new")
-    descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, PRIVATE)
-    with os.fdopen(descriptor, "wb") as file:
+    with replacing(folder / CHECKPOINT_KEY, mode=PRIVATE, owner_of=folder) as file:
         file.write(b"".join(key.to_pem() for key in newest_first))
-        file.flush()
-        os.fsync(file.fileno())
-    copy_owner(folder, draft)
-    draft.replace(path)
-    sync_folder(folder)
 
 
 def store_log_keys(home: Path, log_keys: Sequence[NoteKey], root_spki: str | None) -> None:
