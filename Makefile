@@ -64,7 +64,7 @@ help:
 	@echo "make coverage         the tests of make test-all with a branch coverage report"
 	@echo "make bench            benchmarks (ARGS=--short; docs/performance.md lists the other options)"
 	@echo
-	@echo "make golden           regenerate AsyncAPI, OpenAPI, schemas, reference pages and type stubs"
+	@echo "make golden           regenerate AsyncAPI, OpenAPI, schemas and reference pages"
 	@echo "make judge-version    open the next judge version, unless one is open"
 	@echo "make papers           write the example year's Word and Excel documents into papers/"
 	@echo "make wheels           build both packages into dist/"
@@ -197,7 +197,6 @@ golden: $(STAMP)
 	@$(BIN)/python -m services.reporting.releases
 	@$(BIN)/python -m tests.released.frozen
 	@$(BIN)/python -m services.routing
-	@$(BIN)/python -m tests.shared.stubs
 	@$(BIN)/python -m tests.shared.exported_events
 	@$(BIN)/python -m tests.docs.service_readmes
 	@$(BIN)/python -m tests.door.event_examples

@@ -52,10 +52,6 @@ class AccessConfiguration:
 PUBLIC: Final = AccessConfiguration()
 
 
-class _StreamRevokedError(Exception):
-    """The credentials of a running event stream are no longer valid."""
-
-
 async def problem_response(_scope: Scope, document: dict[str, Any]) -> Response:
     """Return a denial as an RFC 9457 problem document."""
     return JSONResponse(document, document["status"], media_type="application/problem+json")
@@ -106,13 +102,7 @@ class AccessControlMiddleware:
             return await (await self._build_denial_response(scope, reader))(scope, receive, send)
         if "wait" in parameters:
             send = self._recheck_access_after_long_poll(scope, receive, send, credentials, level)
-        try:
-            await self._app(
-                scope, receive, self._recheck_access_while_streaming(send, credentials, level)
-            )
-        except* _StreamRevokedError:
-            await send({"type": "http.response.body"})
-        return None
+        return await self._app(scope, receive, send)
 
     async def _identify_reader(
         self, credentials: Credentials, level: AccessLevel
@@ -174,25 +164,6 @@ class AccessControlMiddleware:
         elif response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:
             response.headers["retry-after"] = str(_RETRY_SECONDS)
         return response
-
-    def _recheck_access_while_streaming(
-        self, send: Send, credentials: Credentials, level: AccessLevel
-    ) -> Send:
-        """Check the credentials again before each part of an event stream, which may outlive them."""
-        is_stream = False
-
-        async def send_if_still_authorized(message: Message) -> None:
-            nonlocal is_stream
-            if message["type"] == "http.response.start":
-                media_type = Headers(raw=message["headers"]).get("content-type", "")
-                is_stream = media_type.startswith("text/event-stream")
-            elif is_stream and isinstance(
-                await self._identify_reader(credentials, level), AccessDenial
-            ):
-                raise _StreamRevokedError
-            await send(message)
-
-        return send_if_still_authorized
 
 
 def _with_privacy_headers(send: Send, level: AccessLevel) -> Send:

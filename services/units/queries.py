@@ -9,7 +9,7 @@ from services.units.domain import JUDGE
 from services.units.domain.event_context import CycleContext, cycle_context
 from services.units.domain.keys.invitations import needs_confirmation
 from services.units.domain.offers import available_actions_in_scope
-from services.units.domain.reports import deadlines_in_force, points_for_report_punctuality
+from services.units.domain.reports import deadlines_in_force
 from services.units.domain.scoring.entrants import entrants_at_closing
 from services.units.domain.scoring.score_checks import verified_scores
 from services.units.domain.scoring.standings import rank, scoring_version
@@ -60,7 +60,6 @@ __all__ = [
     "needs_registration",
     "prescribed_points",
     "published_ranking",
-    "punctuality_point_changes",
     "scored_units",
     "standings",
     "unit_points",
@@ -262,27 +261,6 @@ def scored_units(state: State, subject: str) -> set[str]:
 def needs_registration(state: State, subject: str, at: datetime) -> bool:
     """Return whether a member that does not register now may lose its eligibility or its cross-check."""
     return is_registration_needed(_build_cycle_context(unwrap(state), subject, at))
-
-
-def punctuality_point_changes(
-    state: State, subject: str, unit: str, at: datetime
-) -> dict[str, Decimal]:
-    """
-    Return the corrections that a unit's self-assessed score needs for the date on which it submitted its report.
-
-    The result maps each criterion that scores punctuality to the points that the rules prescribe, if the unit
-    gave itself different points.
-    """
-    context = _build_cycle_context(unwrap(state), subject, at)
-    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
-    if rulebook is None:
-        return {}
-    prescribed = {
-        code: points_for_report_punctuality(context, unit, line.ladder)
-        for code, line in rulebook.scoring.lines.items()
-        if line.ladder is not None and code in sheet
-    }
-    return {code: points for code, points in prescribed.items() if points != sheet[code].points}
 
 
 def _build_cycle_context(state: Folded[Cycle], subject: str, at: datetime) -> CycleContext:

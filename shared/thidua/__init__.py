@@ -5,13 +5,8 @@ An emulation cluster (*cụm thi đua*) is a group of Vietnamese organisations t
 year. A program starts with :func:`connect`, and an auditor with :func:`audit_log`.
 """
 
-import sys
 from importlib import import_module
 from typing import TYPE_CHECKING
-
-from thidua.former_names import FormerNames
-
-sys.meta_path.append(FormerNames)
 
 __all__ = [
     "AsyncClient",

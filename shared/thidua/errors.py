@@ -61,14 +61,6 @@ class StopError(ThiduaError):
     )
 
 
-class BehindError(RetryError):
-    """A write conflict: another process appended an event about the same subject after this process had read its state."""
-
-    def __init__(self, subject: str) -> None:
-        super().__init__(f"the head of {subject} moved: catch up and judge again")
-        self.subject = subject
-
-
 class GateClosedError(RetryError):
     """The log is closed for writing until the archive service has verified it."""
 
@@ -108,15 +100,6 @@ class SignatureError(RejectError):
         self.path = "signature"
         self.given = given
         self.expected = expected
-
-
-class KeyUsedError(RejectError):
-    """The public key or its id was registered before; each can be registered only once."""
-
-    def __init__(self, kid: str, what: str) -> None:
-        super().__init__(f"key {kid}: its {what} was registered before")
-        self.kid = kid
-        self.what = what
 
 
 class LogCorruptError(StopError):

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 
 import httpx
 import pytest
-from starlette.responses import StreamingResponse
+from starlette.responses import Response
 
 from services.access.credentials import Credentials
 from services.access.guard import AccessConfiguration, AccessControlMiddleware
@@ -85,27 +85,14 @@ def test_a_read_token_works_through_its_last_day_and_until_it_is_revoked():
         assert reader_of(TOKEN, registry).code is Code.READ_TOKEN_INVALID
 
 
-def guarded(registries, parts):
+def guarded(registries):
     async def directory():
         return KeyDirectory(registries, NOW)
 
-    stream = StreamingResponse(parts, media_type="text/event-stream")
     guard = AccessControlMiddleware(
-        stream, AccessConfiguration(members_only=True, origin=ORIGIN), directory
+        Response(), AccessConfiguration(members_only=True, origin=ORIGIN), directory
     )
     return httpx.AsyncClient(transport=httpx.ASGITransport(guard), base_url="http://site")
-
-
-async def test_revocation_ends_a_running_stream():
-    registries = [with_token()]
-
-    async def parts():
-        yield "before"
-        registries[0] = with_token(is_revoked=True)
-        yield "after"
-
-    async with guarded(registries, parts()) as client:
-        assert (await client.get("/", headers={"thidua-access": TOKEN})).text == "before"
 
 
 async def test_commands_sign_in_with_their_key_or_read_token_and_otherwise_name_the_setting(
@@ -116,7 +103,7 @@ async def test_commands_sign_in_with_their_key_or_read_token_and_otherwise_name_
     with_key = {"origin": ORIGIN, "kid": KEY.kid, "key_file": str(tmp_path / "key.pem")}
 
     async def status(settings):
-        async with guarded([REGISTRY, with_token()], []) as client:
+        async with guarded([REGISTRY, with_token()]) as client:
             return (await client.get("/", auth=Identity(settings).proof().auth)).status_code
 
     assert await status(with_key) == 200

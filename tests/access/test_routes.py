@@ -258,7 +258,7 @@ async def test_anonymous_visitors_get_checkpoints_but_no_entries_earlier_states_
             "/archive/checkpoints/%2e%2e/tile/entries/000",
             "/ket-qua?as_of=3",
             "/tro-giup?%61s_of=3",
-            "/ket-qua?bang=1.csv",
+            "/ket-qua?bang=khen-thuong.csv",
             "/a-future-page",
         ):
             assert (await client.get(path)).status_code == 401, path

@@ -29,7 +29,11 @@ def withhold_unprojected(log, position):
 async def test_no_page_document_or_search_answers_until_the_takedown_is_projected(log):
     position = log.adjust()
     site = httpx.ASGITransport(site_on(log.engine, log.archive.folder))
-    paths = [f"/su-kien/{position}", f"/su-kien/{position}?as_of={position}", "/?bang=2.csv"]
+    paths = [
+        f"/su-kien/{position}",
+        f"/su-kien/{position}?as_of={position}",
+        "/su-kien?bang=su-kien.csv",
+    ]
     paths += ["/v1/timeline", "/v1/feed", f"/nam/{CYCLE}/van-ban", "/tim?q=a"]
     async with httpx.AsyncClient(transport=site, base_url="http://site") as client:
         assert SECRET in (await client.get(paths[0])).text

@@ -12,8 +12,8 @@ from services.portal.features.audit.archive_files import ArchiveFiles
 
 
 @contextmanager
-def site(folder, files=ArchiveFiles):
-    application = Starlette(routes=[Mount("/archive", files(directory=folder))])
+def site(folder):
+    application = Starlette(routes=[Mount("/archive", ArchiveFiles(directory=folder))])
     server = uvicorn.Server(uvicorn.Config(application, lifespan="off", ws="none", log_config=None))
     with socket.create_server(("127.0.0.1", 0)) as listening:
         thread = threading.Thread(target=server.run, args=([listening],))

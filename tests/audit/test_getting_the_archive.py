@@ -9,12 +9,10 @@ from zipfile import ZipFile
 
 import httpx
 import pytest
-from starlette.staticfiles import StaticFiles
 from typer.testing import CliRunner
 
 from services.archive.snapshot import ArchiveSnapshot
 from services.archive.store import Archive
-from services.portal.features.audit.archive_files import ArchiveFiles
 from services.tools.operations.founding.new_log import write_genesis_record
 from services.tools.operations.log import log_commands
 from tests.audit.served_archive import site
@@ -115,17 +113,16 @@ def test_a_repacked_zip_file_verifies_and_a_damaged_one_is_inconclusive(sealed_y
     assert thidua("verify", path, *options).exit_code == 9
 
 
-@pytest.mark.parametrize(("release", "files"), [("0.1.0", ArchiveFiles), ("0.2.0", StaticFiles)])
-def test_the_archive_of_a_release_is_copied_with_its_policy_file(release, files, tmp_path):
+@pytest.mark.parametrize("release", ["0.1.0", "0.2.0"])
+def test_the_archive_of_a_release_is_copied_with_its_policy_file(release, tmp_path):
     with tarfile.open(RELEASED / release / "seed-year.tar.xz") as packed:
         packed.extractall(tmp_path)
     policy, served, target = tmp_path / "policy.txt", tmp_path / "archive", tmp_path / "copy"
     fingerprint = ("--fingerprint", key_fingerprint(read_policy(policy.read_text())))
-    with site(served, files) as url:
+    with site(served) as url:
         assert "--policy" in thidua("verify", url, *fingerprint).stderr
         copied = thidua("archive", "copy", url, target, *fingerprint, "--policy", policy)
     assert copied.exit_code == 0, copied.output
-    assert ("no file listing" in copied.stderr) == (files is StaticFiles)
     assert max(notes(target)["fingerprints"]) == max(notes(served)["fingerprints"])
     assert thidua("archive", "policy", target, *fingerprint).stdout == policy.read_text()
 

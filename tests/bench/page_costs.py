@@ -69,7 +69,6 @@ _UNLINKED_PAGES: Final = (
     ),
     *(f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/{step}" for step in ("tu-cham", "chot-diem")),
     *(f"{ROOT}/{AUTHORITY}/{path}" for path in ("thiet-lap", "thiet-lap/nam")),
-    f"{ROOT}/giua-nam",
     "/cai-dat",
     "/dang-nhap",
     "/in-thu",

@@ -5,9 +5,7 @@ from __future__ import annotations
 import pytest
 
 from thidua.errors import (
-    BehindError,
     GateClosedError,
-    KeyUsedError,
     LogCorruptError,
     LogShrunkError,
     MalformedError,
@@ -24,11 +22,9 @@ from thidua.refusals import Code
 @pytest.mark.parametrize(
     ("error", "remedy", "message"),
     [
-        (BehindError("BVHTTDL"), RetryError, "BVHTTDL"),
         (GateClosedError("restarted"), RetryError, "restarted"),
         (MalformedError(Code.TOO_LARGE, "", "2 bytes", "1 byte"), RejectError, "1 byte"),
         (SignatureError("another", "this one"), RejectError, "this one"),
-        (KeyUsedError("SLA/1", "name"), RejectError, "SLA/1"),
         (LogCorruptError(7, "the entry after 6"), StopError, "position 7"),
         (LogShrunkError(9, 7), StopError, "position 7"),
         (SettingsError("THIDUA_ORIGIN", "Field required"), StopError, "THIDUA_ORIGIN"),

@@ -12,6 +12,7 @@ from thidua.deciding.batch import Signer
 from thidua.log import Admission, Admitted, Names
 from thidua.log.memory import MemoryLog
 from thidua.log.redis_log import RedisLog
+from thidua.service._decoders import InboxBatch
 from thidua.service.app import StreamHandlers
 from thidua.service.loop import DecisionLoop
 from thidua.service.stream_reader import new_client
@@ -42,8 +43,9 @@ async def test_after_a_lost_reply_a_service_finds_out_that_its_append_was_writte
     assert isinstance(admitted, Admitted)
     [place] = admitted.places
 
+    batch = InboxBatch.of([(str(place), {b"rx": b"0", b"wake": b"BVHTTDL/BGPB/2020"})])
     with pytest.raises(RedisConnectionError):
-        await deciding.from_inbox([(str(place), {b"rx": b"0", b"wake": b"BVHTTDL/BGPB/2020"})])
+        await deciding.decide_and_append(batch)
     assert judging.offset == "0-0"
 
     await deciding.tick()

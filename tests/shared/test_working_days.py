@@ -11,8 +11,6 @@ from hypothesis import strategies as st
 from thidua.deciding.working_days import (
     add_working_days,
     is_working_day,
-    next_working_day,
-    working_days_between,
 )
 
 TET_2021 = frozenset(date(2021, 2, day) for day in range(10, 17))
@@ -33,7 +31,6 @@ def test_the_clocks_of_the_2020_dossier_end_when_the_law_says(
     step: str, start: date, days: int, last: date
 ) -> None:
     assert add_working_days(start, days, HOLIDAYS) == last, step
-    assert working_days_between(start, last, HOLIDAYS) == days
 
 
 def test_the_first_day_is_excluded_and_no_days_end_on_it() -> None:
@@ -43,19 +40,11 @@ def test_the_first_day_is_excluded_and_no_days_end_on_it() -> None:
     assert add_working_days(friday, 1, HOLIDAYS) == date(2020, 11, 23)
 
 
-def test_a_day_that_does_not_count_moves_to_the_next_that_does() -> None:
-    assert next_working_day(date(2020, 12, 5), HOLIDAYS) == date(2020, 12, 7)
-    assert next_working_day(date(2021, 2, 10), HOLIDAYS) == date(2021, 2, 17)
-    assert next_working_day(date(2020, 12, 4), HOLIDAYS) == date(2020, 12, 4)
-
-
 def test_a_weekend_day_that_is_worked_counts_and_a_holiday_never_does() -> None:
     friday, saturday = date(2026, 1, 9), date(2026, 1, 10)
     worked = frozenset({saturday})
 
     assert add_working_days(friday, 1, frozenset(), worked) == saturday
-    assert working_days_between(friday, date(2026, 1, 12), frozenset(), worked) == 2
-    assert next_working_day(saturday, frozenset(), worked) == saturday
     assert not is_working_day(saturday, worked, worked)
 
 
@@ -69,5 +58,5 @@ def test_a_period_always_ends_on_a_working_day_and_has_its_number_of_them(
     last = add_working_days(start, count, holidays)
 
     assert is_working_day(last, holidays)
-    assert working_days_between(start, last, holidays) == count
-    assert working_days_between(start, last - timedelta(days=1), holidays) == count - 1
+    period = (start + timedelta(offset + 1) for offset in range((last - start).days))
+    assert sum(day.weekday() < 5 and day not in holidays for day in period) == count

@@ -996,7 +996,7 @@
       - quyet-dinh/khen-cum tien-thuong=0
       - quyet-dinh/khen-cum blank
       - to-trinh-dot-xuat/dx-a
-      - to-trinh-dot-xuat/OC
+      - to-trinh-dot-xuat/dx-b
       - quyet-dinh-dot-xuat/dx-a
   - read:
       - $api/awards

@@ -18,14 +18,13 @@ from thidua.audit.checks import Result, Verdict
 from thidua.audit.verifying import policy_in
 from thidua.cli._progress import progress_bar
 from thidua.cli._terminal import preferred_language
-from thidua.cli.answers import fail, held_line
+from thidua.cli.answers import fail
 from thidua.cli.events import sign_event
 from thidua.client._invitation_link import InvitationLink
 from thidua.client.publisher_client import Flushed
 from thidua.client.validation import FormFaultsError
 from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.errors import RejectError, SettingsError, ThiduaError
-from thidua.refusals.fact_words import expectation
 
 
 @pytest.mark.parametrize(
@@ -135,8 +134,6 @@ def test_the_texts_that_a_program_gets_are_plain_strings():
     errors = [RejectError(message), SettingsError("A", message), FormFaultsError([])]
     texts = [
         *(text for error in errors for text in (str(error), f"{error}", error.diagnostics())),
-        held_line("units", message),
-        expectation("a", "b"),
         Flushed((), (), {"units": message}).held["units"],
         Result("V01", Verdict.FAILS, message, message).en,
     ]

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from typing import TYPE_CHECKING, Final
 
 from thidua._language import both
-from thidua.clock import LOCAL, end_of_local_day, format_instant, parse_rfc3339, to_ms
+from thidua.clock import LOCAL, end_of_local_day, parse_rfc3339, to_ms
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 
@@ -83,8 +83,3 @@ def position_before(entries: Iterable[tuple[int, bytes]], moment: datetime) -> i
             break
         last = position
     return last
-
-
-def say_moment(asked: int | datetime) -> str:
-    """Format a log position or time for use in URLs and reports."""
-    return str(asked) if isinstance(asked, int) else format_instant(asked)

@@ -607,7 +607,3 @@ def _compare_fingerprints(
             findings.holds("V15", count, vi, en)
         else:
             findings.nothing("V15", vi, en)
-
-
-# Former names, which released programs import.
-FEW: Final = 2

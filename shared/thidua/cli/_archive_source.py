@@ -75,10 +75,6 @@ _WITNESSES_NOT_COVERED: Final = both(
     "Mã nhận dạng sổ không bao gồm nhân chứng (V04); hãy đối chiếu riêng khóa trong tệp chính sách với từng nhân chứng.",
     "The key fingerprint does not cover the witnesses (V04); compare their keys in the policy file with each witness separately.",
 )
-_NO_LISTING: Final = both(
-    "Máy chủ không liệt kê tệp nên bản sao thiếu các mã xác nhận trước (V05).",
-    "The server has no file listing, so the copy lacks the earlier checkpoints (V05).",
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,8 +170,7 @@ def copy_archive(
     with connect_to_site(url, read_token_file) as remote:
         policy = trust.policy(folder, remote.find_policy)
         size = remote.copy_log(folder, policy, progress_bar(both("Tải về", "downloading")))
-        if not remote.copy_notes(folder, size):
-            echo(_NO_LISTING, err=True)
+        remote.copy_notes(folder, size)
         remote.renew_notes(folder, policy.log)
     return policy, size
 

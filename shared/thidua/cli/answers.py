@@ -241,11 +241,6 @@ def fail(error: ThiduaError) -> Exit:
     return exit_of(error)
 
 
-def held_line(service: str, reason: str) -> str:
-    """Format the error that explains why the queued events for a service have not been sent."""
-    return str(_held_line(service, reason))
-
-
 def _held_line(service: str, reason: str) -> str:
     refusal = next((row for code, row in CATALOGUE.items() if code == reason), None)
     if refusal is None:
@@ -329,11 +324,6 @@ def document_of(item: Item) -> dict[str, Any]:
         **({"repeat": True} if item.is_repeat else {}),
         **item.paper,
     }
-
-
-def line_of(item: Item) -> str:
-    """Format an outbox event as a tab-separated line, followed by the reason and fix if it was rejected."""
-    return str(_line_of(item))
 
 
 def _line_of(item: Item) -> str:

@@ -64,7 +64,6 @@ if TYPE_CHECKING:
     from thidua.voting.questions import Choice
 
 MAX_CHALLENGE_BYTES = 500_000
-MOST_FILE = MAX_CHALLENGE_BYTES  # the name in 0.2.0
 
 
 class OthersVoteError(RejectError):

@@ -49,7 +49,6 @@ if TYPE_CHECKING:
     from thidua.voting.election import Election
 
 MAX_PASSPHRASE_BYTES: Final = 1024
-MOST_PASSPHRASE: Final = MAX_PASSPHRASE_BYTES  # the name in 0.2.0
 COST: Cost = STRONG
 """The key derivation cost, which sets how expensive each passphrase guess is."""
 

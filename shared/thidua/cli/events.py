@@ -51,7 +51,6 @@ if TYPE_CHECKING:
 
 MAX_EVENTS = 1000
 """The maximum number of events in one file."""
-MOST_EVENTS = MAX_EVENTS  # the name in 0.2.0
 
 app = typer.Typer(
     help=both("Ký, gửi và theo dõi sự kiện.", "Sign, send and follow events."),

@@ -86,13 +86,6 @@ AsJson = Annotated[
     bool, typer.Option("--json", help=both("In kết quả dạng JSON.", "Print the result as JSON."))
 ]
 
-# The names in 0.2.0.
-MOST_BYTES = MAX_FILE_BYTES
-KindOf = KindArgument
-Out = OutputFile
-From = EventFiles
-RulesFrom = RuleFiles
-
 
 class FileError(RejectError):
     """A file cannot be read or written."""

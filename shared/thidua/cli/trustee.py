@@ -55,7 +55,6 @@ PAUSE = 3.0
 """Seconds between polls of the log while waiting for the other trustees."""
 MIN_FINGERPRINT_LENGTH = 16
 """The minimum number of fingerprint characters to compare by telephone (96 bits)."""
-SHORTEST_PRINT = MIN_FINGERPRINT_LENGTH  # the name in 0.2.0
 STATEMENT = both(
     "Đã hủy phần khóa và mọi bản sao của nó.", "The share and every copy of it are destroyed."
 )

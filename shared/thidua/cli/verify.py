@@ -61,7 +61,6 @@ VERDICT_LABELS = {
     Verdict.NOTHING: "– " + both("không có gì", "nothing to check"),
     Verdict.NOT_CHECKED: "? " + both("CHƯA KIỂM", "NOT CHECKED"),
 }
-SIGNS = VERDICT_LABELS  # the name in 0.2.0
 
 _MAX_LISTED_RECORDS = 1000
 _STRICT_FAILURE = both("KHÔNG ĐẠT --strict: có cảnh báo.", "--strict fails on the warnings.")

@@ -374,7 +374,3 @@ class DerivedEventData(EventData):
 def next_year(subject: str, year: int) -> str:
     """Return the event subject that identifies the given *year* of the cluster to which *subject* belongs."""
     return f"{subject.rsplit('/', 1)[0]}/{year}"
-
-
-# Former names, which released programs import.
-OwnEvent = DerivedEventData

@@ -273,7 +273,3 @@ def as_event(envelope: Envelope, *, event_hash: str, kid: str, rx: datetime) -> 
         envelope.document,
         envelope.stated,
     )
-
-
-# Former names, which released programs import.
-believe_envelope = read_accepted_envelope

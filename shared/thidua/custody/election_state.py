@@ -250,7 +250,3 @@ def told_of(subject: str, events: Iterable[Event]) -> SecretBallots:
     for event in events:
         ballots.take(event)
     return ballots
-
-
-# Former names, which released programs import.
-Told = ElectionEvents

@@ -142,11 +142,6 @@ class TrusteeDesk:
         """Return the trustee's decryption key; raise ``WrongPassphraseError``, or ``FileMissingError`` if not yet stored."""
         return int(self._load_secret(SHARE, passphrase)["share"])
 
-    @property
-    def has_share(self) -> bool:
-        """Whether the trustee's decryption key is stored."""
-        return self._secrets.has(SHARE)
-
     def say(self, name: str, make: Callable[[], str]) -> str:
         """
         Return a key holder's public message by name; on first use, create it by calling *make* and store it.

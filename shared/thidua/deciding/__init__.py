@@ -24,10 +24,8 @@ from thidua.deciding.judge import (
 
 __all__ = [
     "DerivedEvent",
-    "Facts",
     "Judge",
     "Judgement",
-    "Own",
     "Recorded",
     "RefusalFacts",
     "Refused",
@@ -36,19 +34,8 @@ __all__ = [
     "View",
     "check_not_merged",
     "check_required_role",
-    "merged_fault",
-    "naming_officers",
-    "role_fault",
     "role_required",
     "stale_fault",
     "state_fault",
     "with_officer_names",
 ]
-
-
-# Former names, which released programs import.
-Facts = RefusalFacts
-Own = DerivedEvent
-merged_fault = check_not_merged
-role_fault = check_required_role
-naming_officers = with_officer_names

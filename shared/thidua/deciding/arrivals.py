@@ -14,8 +14,6 @@ from __future__ import annotations
 from copy import copy
 from typing import TYPE_CHECKING, Any, Final, Self
 
-from thidua._former_attributes import former_attributes
-
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
@@ -23,7 +21,6 @@ AHEAD_MS: Final = 7 * 86_400_000
 """Minimum clock error that can be corrected; a smaller error is left to pass with time."""
 
 
-@former_attributes(going_on="after_correction")
 class Arrivals:
     """The latest arrival times in a log, tracked per service (in a sandbox, per service and subject)."""
 
@@ -109,7 +106,3 @@ class Arrivals:
         corrected.correct(right_ms, wrong_ms)
         earliest = {service: corrected.least(service) for service in services}
         return {name: least for name, least in earliest.items() if least < right_ms + AHEAD_MS}
-
-    # Former names.
-    if TYPE_CHECKING:
-        going_on = after_correction

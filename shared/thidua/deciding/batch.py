@@ -10,7 +10,6 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
-from thidua._former_attributes import former_attributes
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, as_event, read_envelope
@@ -155,7 +154,6 @@ def read_item(item: InboxItem) -> ReadItem:
     return ReadItem(item, parsed, envelope, event)
 
 
-@former_attributes(knowledge="state", draft="decide", owed="has_due_events")
 class BatchDecider(Generic[S]):
     """A batch processor that turns one service's inbox entries into log entries, using its state."""
 
@@ -486,12 +484,6 @@ class BatchDecider(Generic[S]):
         batch.entries.append(entry)
         batch.links.setdefault(entry.kid, []).append(entry.hash)
 
-    # Former names.
-    if TYPE_CHECKING:
-        draft = decide
-        owed = has_due_events
-        knowledge: ServiceState[S]
-
 
 def _publisher_code(source: str) -> str:
     return source.rpartition("/")[2]
@@ -507,10 +499,6 @@ __all__ = [
     "BatchDecider",
     "BatchEntry",
     "DecidedBatch",
-    "Draft",
-    "DraftAnswer",
-    "DraftEntry",
-    "Drafting",
     "InboxItem",
     "ReadItem",
     "Signer",
@@ -519,14 +507,5 @@ __all__ = [
     "derived_id",
     "derived_payload",
     "dry_run",
-    "own_payload",
     "read_item",
 ]
-
-
-# Former names, which released programs import.
-own_payload = derived_payload
-Drafting = BatchDecider
-Draft = DecidedBatch
-DraftEntry = BatchEntry
-DraftAnswer = UnloggedResponse

@@ -100,7 +100,3 @@ def derived_id(seed: str) -> uuid.UUID:
     digest[6] = (digest[6] & 0x0F) | 0x80
     digest[8] = (digest[8] & 0x3F) | 0x80
     return uuid.UUID(bytes=bytes(digest))
-
-
-# Former names, which released programs import.
-own_payload = derived_payload

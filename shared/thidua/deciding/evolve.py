@@ -386,7 +386,3 @@ def _add_honours(registry: Registry, data: u.HonoursDecidedV2) -> Registry:
         return replace(registry, honours={**registry.honours, (data.unit, data.year): data})
     further = {**registry.further_honours, (data.unit, data.year, data.part): data}
     return replace(registry, further_honours=further)
-
-
-# Former names, which released programs import.
-BELIEVED = HANDLED_EVENT_TYPES

@@ -11,7 +11,6 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
-from thidua._former_attributes import former_attributes
 from thidua.contracts import Event, EventData, Role
 from thidua.deciding._rule_versions import (
     EARLY_DATES_REFUSED_SINCE,
@@ -203,7 +202,6 @@ def _never_treat_cycle_as_finished(_cycle: Any) -> bool:
     return False
 
 
-@former_attributes(alarm="next_deadline", believes="parsed_event_types", over="is_finished")
 @dataclass(frozen=True, slots=True)
 class Judge(Generic[S]):
     """
@@ -240,18 +238,3 @@ class Judge(Generic[S]):
     parsed_event_types: frozenset[type[EventData]] = frozenset()
     offers: Callable[[View[S], str, str, datetime], Iterable[Offer]] = _offer_no_actions
     is_finished: Callable[[S], bool] = _never_treat_cycle_as_finished
-
-    if TYPE_CHECKING:  # the former names
-        alarm: Callable[[View[S], str], datetime | None] = field(
-            default=next_deadline, kw_only=True
-        )
-        believes: frozenset[type[EventData]] = field(default=parsed_event_types, kw_only=True)
-        over: Callable[[S], bool] = field(default=is_finished, kw_only=True)
-
-
-# Former names, which released programs import.
-Facts = RefusalFacts
-Own = DerivedEvent
-merged_fault = check_not_merged
-role_fault = check_required_role
-naming_officers = with_officer_names

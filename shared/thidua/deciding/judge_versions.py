@@ -645,7 +645,3 @@ def may_decide(root: Registry, service: str, version: int, before: int) -> bool:
     if service in root.binding:
         return version == active
     return before <= version <= active
-
-
-# Former names, which released programs import.
-Change = Bilingual

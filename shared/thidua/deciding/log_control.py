@@ -41,8 +41,3 @@ def check_log_control_event(event: Event, arrivals: Arrivals) -> Refused | None:
         "expected": Phrase.MOMENT_OR_LATER(format_ms(arrivals.last["units"])),
     }
     return Refused(Code.DATE_INVALID, facts)
-
-
-# Former names, which released programs import.
-OF_THE_LOG = LOG_CONTROL_EVENTS
-kept_out = check_log_control_event

@@ -13,7 +13,6 @@ from datetime import UTC, datetime
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
-from thidua._former_attributes import former_attributes
 from thidua.clock import to_ms
 from thidua.contracts.envelope import (
     Envelope,
@@ -142,7 +141,6 @@ def recorded_event(entry: Entry) -> Event:
     return as_event(envelope, event_hash=event_hash, kid=kid, rx=datetime_from_ms(entry.rx_ms))
 
 
-@former_attributes(note="index_event", link="extend_chain", at="chain_link_at")
 class ServiceState(Generic[S]):
     """
     The state and indexes that one service decides on, built from all log entries up to ``position``.
@@ -299,16 +297,3 @@ class ServiceState(Generic[S]):
         chain = self.chain(kid)
         chain.hashes.append(event_hash)
         chain.positions.append(position)
-
-    # Former names.
-    if TYPE_CHECKING:
-        note = index_event
-        link = extend_chain
-        at = chain_link_at
-
-
-# Former names, which released programs import.
-own_kid = service_key_id
-own_source = service_source
-moment = datetime_from_ms
-Knowledge = ServiceState

@@ -7,11 +7,10 @@ Pages, reminders and commands use this module to show a user what to do next.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._former_attributes import former_attributes
 from thidua.contracts import CONTRACTS, Event, EventData, taken_by, wire_names
 from thidua.deciding._recording_state import SUBMITTED_ONCE
 from thidua.deciding.judge import Recorded
@@ -39,7 +38,6 @@ Judges check these proofs last, so such a refusal means that the rest of the can
 """
 
 
-@former_attributes(owed="is_required")
 @dataclass(frozen=True, slots=True)
 class Offer:
     """
@@ -56,9 +54,6 @@ class Offer:
     asked: frozenset[str] = frozenset()
     due: Deadline | datetime | None = None
     is_required: bool = False
-
-    if TYPE_CHECKING:  # the former name
-        owed: bool = field(default=False, kw_only=True)
 
 
 def offers(
@@ -154,8 +149,3 @@ def _is_event_type_supported(data: EventData, version: int) -> bool:
     return version >= data.SINCE or any(
         version >= CONTRACTS[name].data.SINCE for name in wire_names(type(data))
     )
-
-
-# Former names, which released programs import.
-said = hypothetical_event
-may_too = as_optional

@@ -12,9 +12,8 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import lru_cache
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
-from thidua._former_attributes import former_attributes
 from thidua.clock import local_day
 from thidua.contracts import Role, wire_names
 from thidua.contracts import pledges as p
@@ -123,7 +122,6 @@ _RESTRICTED_KEY_EVENT_TYPES: Final = {
 }
 
 
-@former_attributes(may_say="may_sign")
 @dataclass(frozen=True)
 class Key:
     """A registered public key; ``status`` shows whether it may still sign, and ``use`` what it is for."""
@@ -149,10 +147,6 @@ class Key:
         invitation's one-time key (``accept``) only the event that accepts the invitation.
         """
         return self.use == "sign" or wire_type in _RESTRICTED_KEY_EVENT_TYPES[self.use]
-
-    # Former names.
-    if TYPE_CHECKING:
-        may_say = may_sign
 
 
 @dataclass(frozen=True)

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Mapping
 from functools import cache, lru_cache
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
-from thidua._former_attributes import former_attributes
 from thidua.contracts import CONTRACTS, Event, EventData
 from thidua.contracts._versions import all_wire_names
 from thidua.contracts.units import ClockCorrected, InvitationIssued
@@ -53,7 +52,6 @@ class CycleAtRestError(LookupError):
         self.subject = subject
 
 
-@former_attributes(founder="root_authority")
 class Folded(Generic[S]):
     """
     One service's current state of every subject, computed from recorded events.
@@ -218,10 +216,6 @@ class Folded(Generic[S]):
     def active(self) -> Iterable[str]:
         """Return the subjects of the cycles that have not been moved to the cache of closed cycles."""
         return tuple(self._cycles)
-
-    # Former names.
-    if TYPE_CHECKING:
-        founder: str
 
 
 class NotedView(Generic[S]):

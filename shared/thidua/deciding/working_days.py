@@ -52,16 +52,6 @@ def add_working_days(
     return day
 
 
-def working_days_between(
-    start: date, end: date, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
-) -> int:
-    """Return the number of working days after *start*, up to and including *end*."""
-    return sum(
-        is_working_day(start + offset * _DAY, holidays, worked)
-        for offset in range(1, (end - start).days + 1)
-    )
-
-
 def unpublished_year(start: date, end: date, published: Container[int]) -> int | None:
     """
     Return the first year in a period whose public holidays are not yet published, or ``None`` if all are.
@@ -71,12 +61,3 @@ def unpublished_year(start: date, end: date, published: Container[int]) -> int |
     """
     years = range((start + _DAY).year, end.year + 1)
     return next((year for year in years if year not in published), None)
-
-
-def next_working_day(
-    day: date, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
-) -> date:
-    """Return *day* if it is a working day, otherwise the next working day (Civil Code 2015, Art 148)."""
-    while not is_working_day(day, holidays, worked):
-        day += _DAY
-    return day

@@ -44,18 +44,13 @@ def bounded(raw: bytes) -> bytes:
     return raw
 
 
-def open_container(raw: bytes) -> Container:
-    """
-    Unpack and check an .xlsx file, and return its sanitised copy.
-
-    Raises only ``WorkbookError``: if the file is not an .xlsx file within the limits, or contains macros,
-    external links, DOCTYPE declarations or paths that escape the archive.
-    """
-    return clean_container(unpacked(bounded(raw)))
-
-
 def clean_container(parts: dict[str, bytes]) -> Container:
-    """Check the already unpacked parts of an .xlsx file as :func:`open_container` does, and return its sanitised copy."""
+    """
+    Check the unpacked parts of an .xlsx file, and return its sanitised copy.
+
+    Raises only ``WorkbookError``: if it is not an .xlsx file, or contains macros, external links or DOCTYPE
+    declarations.
+    """
     names = {name.lower() for name in parts}
     if "xl/workbook.xml" not in names or "[content_types].xml" not in names:
         raise WorkbookError(SheetCode.FILE_NOT_XLSX, ".xlsx", "")

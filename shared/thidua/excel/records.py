@@ -65,11 +65,6 @@ def number_in_words(number: Decimal) -> str:
     return display_number(Decimal(f"{number.normalize():f}"))
 
 
-def nothing(_rules: Rules, _rows: list[Row]) -> Iterator[Wrong]:
-    """Yield no errors; this is the validator for spreadsheet forms that need no checks across rows."""
-    yield from ()
-
-
 def _duplicate_errors(rows: list[Row], key: str) -> Iterator[Wrong]:
     seen: dict[object, int] = {}
     for row in rows:

@@ -63,10 +63,5 @@ __all__ = [
     "read_entry",
     "write_recorded",
     "write_refused",
-    "write_said",
     "write_schema_refusal",
 ]
-
-
-# Former names, which released programs import.
-write_said = write_schema_refusal

@@ -9,17 +9,12 @@ again.
 
 from __future__ import annotations
 
-import asyncio
 import time
-from contextlib import suppress
 from typing import TYPE_CHECKING, Final
-
-from redis.exceptions import RedisError
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from thidua.log.redis_log import RedisLog
 
 MOST_APART_MS: Final = 60_000
 """The largest wall clock step that is tolerated, in milliseconds. Normal time server corrections are smaller."""
@@ -68,11 +63,3 @@ class ClockWatch:
         direction = "ahead" if self.apart_ms > 0 else "back"
         seconds = abs(self.apart_ms) // 1000
         return f"the clock jumped {direction} by {seconds} s, arrivals are held: date -u"
-
-
-async def keep_watch(event_log: RedisLog) -> None:
-    """Check the Redis clock periodically until cancelled, even while no events arrive. The services use a background task instead."""
-    while True:
-        with suppress(RedisError, OSError):
-            await event_log.look_at_clock()
-        await asyncio.sleep(CHECK_SECONDS)

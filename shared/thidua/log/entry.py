@@ -186,7 +186,3 @@ def _check_size(raw: bytes) -> bytes:
     if len(raw) > MAX_ENTRY_BYTES:
         raise ValueError(f"an entry of {len(raw)} bytes, at most {MAX_ENTRY_BYTES}")
     return raw
-
-
-# Former names, which released programs import.
-write_said = write_schema_refusal

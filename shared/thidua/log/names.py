@@ -167,7 +167,3 @@ def parse_stream_id(stream_id: str) -> tuple[int, int]:
     """Parse a Redis stream id into a tuple that sorts in stream order."""
     ms, _, seq = stream_id.partition("-")
     return int(ms), int(seq)
-
-
-# Former names, which released programs import.
-order = parse_stream_id

@@ -323,7 +323,3 @@ JSON_FAULTS: Final[tuple[Row, ...]] = (
 
 PHRASES: Final = (*(shape.row for shape in Shape), *MEMBERS, *JSON_FAULTS)
 """All phrases of this module; if two match a text, the first is used."""
-
-
-# Former names, which released programs import.
-Phrase = PhraseEnum

@@ -539,7 +539,3 @@ BY_FACT: Final[tuple[tuple[str, str, str] | tuple[str, str, str, str], ...]] = (
     ("fault", "counting-board-elected", "chưa bầu ban kiểm phiếu", "no counting board was elected"),
 )  # fmt: skip
 """Translations that apply to one fact only, as rows of fact name, text, Vietnamese and English."""
-
-
-# Former names, which released programs import.
-Fact = Phrase

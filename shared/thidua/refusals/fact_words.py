@@ -56,11 +56,6 @@ def translate_fact(
     return None
 
 
-def expectation(expected: str, given: str) -> str:
-    """Return a bilingual "expected …, given …" message for terminal output."""
-    return str(_expectation(expected, given))
-
-
 def _expectation(expected: str, given: str) -> str:
     want = translate_fact("expected", expected) or Bilingual(expected, expected)
     have = translate_fact("given", given) or Bilingual(given, given)
@@ -209,9 +204,3 @@ def _exact_phrases() -> dict[tuple[str, str], Bilingual]:
         (fact, text): Bilingual(vi, en[0] if en else text) for fact, text, vi, *en in BY_FACT
     }
     return events | phrases | fact_specific
-
-
-# Former names, which released programs import.
-said = translate_fact
-Said = Bilingual
-Translation = Bilingual

@@ -102,7 +102,3 @@ _ERROR_MESSAGES: Final = (
     ("registry", "cần dạng như BVHTTDL", "should look like BVHTTDL"),
 )
 """Error messages keyed by the suffix of pydantic's error type, or by the scope that the event's subject should have."""
-
-
-# Former names, which released programs import.
-Faults = Bilingual

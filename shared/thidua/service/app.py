@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
@@ -15,29 +15,23 @@ from faststream.specification import AsyncAPI
 from pydantic import SecretStr
 from redis.exceptions import RedisError
 
-from thidua._former_attributes import former_attributes
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
-from thidua.log import Names, clock_watch
+from thidua.log import clock_watch
 from thidua.log._stray_entries import StrayEntryError, blocking_id, require_issued
 from thidua.log.entry_index import EntryIndex
 from thidua.log.redis_log import RedisLog
 from thidua.service._background import BackgroundTask
-from thidua.service._committing_log import CommittingLog, open_log
-from thidua.service._decoders import InboxBatch, last_position
+from thidua.service._committing_log import CommittingLog
+from thidua.service._decoders import InboxBatch
 from thidua.service.garbage_collection import collect_seldom
-from thidua.service.loop import PAGE, DecisionLoop
+from thidua.service.loop import DecisionLoop
 from thidua.service.metrics import CONTENT_TYPE
 from thidua.service.progress import ProgressReporter
 from thidua.service.settings import Settings
 from thidua.service.stream_reader import (
     REDIS_SILENT,
     SEVERAL,
-    Follower,
-    RawEntry,
-    Take,
-    new_broker,
-    new_client,
     wait_for_redis,
     why_not_ready,
 )
@@ -80,7 +74,6 @@ class ServiceSettings(Settings):
         return Signer(service, self.origin, key)
 
 
-@former_attributes(judging="loop")
 @dataclass(eq=False)
 class StreamHandlers:
     """
@@ -106,11 +99,6 @@ class StreamHandlers:
             self._notified_position = self.loop.position
             await self.loop.wake(self._clock.now_ms())
 
-    async def from_inbox(self, entries: list[RawEntry]) -> None:
-        """Decide on a batch of inbox entries and append the results to the log."""
-        # Not through self: a subclass written for an earlier release may have its own method of that name.
-        await StreamHandlers.decide_and_append(self, InboxBatch.of(entries))
-
     async def decide_and_append(self, batch: InboxBatch) -> None:
         """Ask the judge about each item, and append the decisions and the events that they cause to the log."""
         async with self._lock:
@@ -123,16 +111,6 @@ class StreamHandlers:
                 self._reply_lost = True
                 raise
             await self.loop.wake(self._clock.now_ms())
-
-    async def from_log(self, entries: list[RawEntry]) -> None:
-        """
-        Read and apply new log entries after being notified of them.
-
-        The content of *entries* is ignored, because this service wrote most new entries itself and has
-        already applied them.
-        """
-        # Not through self, as in from_inbox.
-        await StreamHandlers.catch_up(self, last_position(entries))
 
     async def catch_up(self, position: int) -> None:
         """Apply the log to the judge's state, unless that already includes *position*."""
@@ -156,10 +134,6 @@ class StreamHandlers:
                 self._reply_lost = False
             await self.loop.wake(self._clock.now_ms())
 
-    async def keep_time(self) -> None:
-        """Call ``tick`` periodically until cancelled."""
-        await self._timers.repeat()
-
     async def _keep_up_with_commit_point(self, event_log: CommittingLog) -> None:
         """Repair Redis from the commit point if there has been a failover."""
         loop = self.loop
@@ -170,10 +144,6 @@ class StreamHandlers:
                 self._numbering = event_log.numbering
                 async with self._lock:
                     loop.repeat_wake_ups()
-
-    # Former names.
-    if TYPE_CHECKING:
-        judging: DecisionLoop[Any] = field(init=False)
 
 
 def new_decision_loop(
@@ -191,20 +161,6 @@ def new_decision_loop(
         tracing=Tracing.of(settings, judge.service),
         index=index,
     )
-
-
-def follow_inbox(
-    broker: RedisBroker, stream: str, handler: Take, loop: DecisionLoop[Any]
-) -> Follower:
-    """Subscribe *handler* to a service's inbox, from the first event that *loop* has not decided."""
-    return Follower(broker, stream, handler, lambda: loop.offset, most=PAGE, gather=GATHER_SECONDS)
-
-
-def follow_log(
-    broker: RedisBroker, stream: str, handler: Take, loop: DecisionLoop[Any]
-) -> Follower:
-    """Subscribe *handler* to notifications of the entries that *loop* has not applied."""
-    return Follower(broker, stream, handler, lambda: f"{loop.position}-0", most=1, bell=True)
 
 
 def service_app(
@@ -303,24 +259,3 @@ async def _blocked_inbox_errors(event_log: RedisLog, service: str) -> list[str]:
         if highest := await blocking_id(event_log, service):
             return [str(StrayEntryError(highest))]
     return []
-
-
-def deciding_app(
-    judge: Judge[S],
-    settings: ServiceSettings,
-    pages: Callable[[DecisionLoop[S]], Iterable[tuple[str, ASGIApp]]] | None = None,
-) -> AsgiFastStream:
-    """Create the ASGI app of a service with this *judge*. *pages* returns further routes, which may read its state."""
-    url, streams = settings.redis_url.get_secret_value(), Names(settings.partition)
-    broker = new_broker(url, judge.service)
-    loop = new_decision_loop(judge, open_log(new_client(url), settings), settings)
-    handlers = StreamHandlers(loop)
-    inbox = follow_inbox(broker, streams.inbox(judge.service), handlers.from_inbox, loop)
-    entries = follow_log(broker, streams.log, handlers.from_log, loop)
-    return service_app(broker, handlers, inbox, entries, pages(loop) if pages else ())
-
-
-# Former names, which released programs import.
-BELL_SECONDS = LOG_PAUSE_SECONDS
-CROWD_SECONDS = BURST_PAUSE_SECONDS
-Deciding = StreamHandlers

@@ -23,7 +23,6 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 import structlog
 
-from thidua._former_attributes import former_attributes
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.units import ClockCorrected
@@ -84,12 +83,6 @@ CHUNK_BYTES = 256_000
 """The maximum bytes of events per batch. A secret vote is 45 kB and takes 0.1 s, so other tasks wait 0.5 s at most."""
 
 
-@former_attributes(
-    knowledge="state",
-    drafting="decider",
-    settled="deadlines_queued_through",
-    answered="with_cycles_loaded",
-)
 class DecisionLoop(Generic[S]):
     """
     The loop in which one service reads queued events, accepts or refuses them, and appends the results to the log.
@@ -585,13 +578,6 @@ class DecisionLoop(Generic[S]):
         self._mark_subjects_for_timer_check(changed)
         state.position = first + len(batch.entries) - 1
 
-    # Former names.
-    if TYPE_CHECKING:
-        answered = with_cycles_loaded
-        knowledge: ServiceState[S]
-        drafting: BatchDecider[S]
-        settled: int
-
 
 def _batch_length(ready: Sequence[ReadItem], size: int) -> int:
     """
@@ -635,16 +621,7 @@ __all__ = [
     "CHUNK_BYTES",
     "PAGE",
     "DecisionLoop",
-    "Judging",
     "datetime_from_ms",
     "inbox_item",
-    "moment",
-    "order",
     "parse_stream_id",
 ]
-
-
-# Former names, which released programs import.
-moment = datetime_from_ms
-Judging = DecisionLoop
-order = parse_stream_id

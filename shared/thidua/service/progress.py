@@ -11,7 +11,6 @@ import asyncio
 from itertools import count
 from typing import TYPE_CHECKING, Final
 
-from thidua._former_attributes import former_attributes
 from thidua.service._background import BackgroundTask
 
 if TYPE_CHECKING:
@@ -29,7 +28,6 @@ ASK_EVERY: Final = 25
 """The number of polls between checks of the positions stored in Redis, which can lose writes when it restarts."""
 
 
-@former_attributes(tell="report")
 class ProgressReporter:
     """
     A reporter that stores in Redis how far each of this process's consumers has read the log.
@@ -86,11 +84,3 @@ class ProgressReporter:
                 self._wake_up.set()
                 await self._log.follow(name, current)
                 self._reported[name], self._polls_since_report[name] = current, 1
-
-    # Former names.
-    if TYPE_CHECKING:
-        tell = report
-
-
-# Former names, which released programs import.
-Telling = ProgressReporter

@@ -9,7 +9,6 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
-from thidua._former_attributes import former_attributes
 from thidua._language import both, message_of
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
@@ -57,7 +56,6 @@ def _retry_if_archive_unreachable() -> Iterator[None]:
         raise NotRecalledError(message_of(error)) from None
 
 
-@former_attributes(answered="with_cycles_loaded", rest="mark_finished")
 class HistoryLoader(Generic[S]):
     """The loader that reads finished cycles and old events from the log into a service's in-memory state."""
 
@@ -214,12 +212,3 @@ class HistoryLoader(Generic[S]):
                     replayed.take(entry)
                 replayed.forget()
             self._state.arrivals, self._has_arrivals = replayed.arrivals, True
-
-    # Former names.
-    if TYPE_CHECKING:
-        answered = with_cycles_loaded
-        rest = mark_finished
-
-
-# Former names, which released programs import.
-Recall = HistoryLoader

@@ -183,7 +183,3 @@ async def why_not_ready(
     errors = [error for error in reasons if error]
     running = all(follower.running for follower in followers)
     return errors if running or errors else [NOT_RUNNING]
-
-
-# Former names, which released programs import.
-AWAY = REDIS_SILENT

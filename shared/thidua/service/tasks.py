@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import asyncio
-from typing import Any, Final
+from typing import Any
 
 import structlog
 
-from thidua._cancellation import REPEAT_SECONDS, cancel_until_done
+from thidua._cancellation import cancel_until_done
 
 log = structlog.get_logger(__name__)
-
-AGAIN_SECONDS: Final = REPEAT_SECONDS
 
 
 async def ended(*tasks: asyncio.Task[Any]) -> None:

@@ -271,9 +271,3 @@ def _parent_context(parent: Span | str | None) -> Context:
     if isinstance(parent, Span):
         return set_span_in_context(parent, Context())
     return _PROPAGATOR.extract({"traceparent": parent or ""}, Context())
-
-
-# Former names, which released programs import.
-Facts = SpanAttributes
-Judged = BatchSpans
-Followed = ConsumerSpans

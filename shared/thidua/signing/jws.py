@@ -30,7 +30,6 @@ __all__ = [
     "ParsedJws",
     "SigningKey",
     "VerifyingKey",
-    "believe_jws",
     "check_possession",
     "event_hash",
     "parse_jws",
@@ -258,7 +257,3 @@ def _safe_repr(value: object) -> str:
     """Return an untrusted value escaped and truncated for use in an error message."""
     shown = ascii(value)
     return shown if len(shown) <= _MAX_QUOTE else f"{shown[: _MAX_QUOTE - 1]}…"
-
-
-# Former names, which released programs import.
-believe_jws = read_accepted_jws

@@ -190,7 +190,3 @@ def _reason_model_is_not_comparable(
         f"cột hoặc ý nghĩa đã đổi từ sau bản {last}",
         f"columns or meaning changed since release {last}",
     )
-
-
-# Former names, which released programs import.
-Words = Bilingual

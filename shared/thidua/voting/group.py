@@ -131,7 +131,3 @@ def group_named(name: object, path: str) -> Group:
     if name != BELENIOS_2048.name:
         raise BallotFaultError(path, BELENIOS_2048.name, Shape.ANOTHER_GROUP)
     return BELENIOS_2048
-
-
-# Former names, which released programs import.
-Chance = RandomSource

@@ -121,7 +121,7 @@ class Renderer:
             html = html.replace('<body class="', '<body class="landscape ', 1)
         if read.is_earlier:
             html = _add_as_of_to_links(html, read.position)
-        return RenderedPage(html, template, downloads)
+        return RenderedPage(html, downloads)
 
     def render_error_page(self, path: str, document: dict[str, Any]) -> HTMLResponse:
         """Render a problem document as an error page."""

@@ -16,7 +16,7 @@ from fastapi import Request, Response
 from fastapi.concurrency import run_in_threadpool
 from fastapi.responses import RedirectResponse, StreamingResponse
 
-from services.portal.core.rendering.downloads import RenderedPage, numbered_downloads
+from services.portal.core.rendering.downloads import RenderedPage
 from services.portal.core.rendering.errors import require_found
 from services.reporting import spreadsheets
 
@@ -35,15 +35,14 @@ MAX_WORKBOOK_ROWS: Final = 50_000
 
 
 async def export_table(render: PageHandler, request: Request, parameter: str) -> Response:
-    """Return the file that the query *parameter* names, such as ``xep-hang.csv`` or ``1.csv``."""
+    """Return the file that the query *parameter* names, such as ``xep-hang.csv``."""
     wanted = request.query_params[parameter]
     file = require_found(_FILE.fullmatch(wanted), wanted)
     name, kind = file.groups()
     page = require_found(await _render(render, request), wanted)
     tables = page.downloads.tables
-    table_name = numbered_downloads(page.template, [*tables]).get(name, name)
-    table = await run_in_threadpool(require_found(tables.get(table_name), wanted).file_table)
-    pages = _rows_by_page(render, request, page, table_name)
+    table = await run_in_threadpool(require_found(tables.get(name), wanted).file_table)
+    pages = _rows_by_page(render, request, page, name)
     stem = "-".join(re.findall(r"[A-Za-z0-9]+", request.scope["path"])) or "trang-dau"
     headers = {"content-disposition": f'attachment; filename="{stem}-{name}.{kind}"'}
     if kind == "csv":
@@ -56,9 +55,7 @@ async def export_table(render: PageHandler, request: Request, parameter: str) ->
         if len(rows) > MAX_WORKBOOK_ROWS:
             query = {**request.query_params, parameter: f"{name}.csv"}
             return RedirectResponse(f"?{urlencode(query)}")
-    # Programs read the numbered addresses, and expect the headings in the first row.
-    title = () if name.isdecimal() else table.sheet_title.splitlines()
-    sheet = spreadsheets.Sheet(name, table.head, rows, title)
+    sheet = spreadsheets.Sheet(name, table.head, rows, table.sheet_title.splitlines())
     book = await run_in_threadpool(spreadsheets.build_xlsx_workbook, table.caption, [sheet])
     return Response(book, media_type=spreadsheets.XLSX, headers=headers)
 

@@ -190,7 +190,7 @@ class Table(NamedTuple):
     unit_choice: str | None = None
     """The selected option, if the user can choose whose columns to see."""
     download: str = ""
-    """The name of its download. A new table needs one, because the others are numbered in their order."""
+    """The name of its download. The default is its tab's, with a number from the second table on."""
     is_folded: bool = False
     pages: Sequence[Page] = ()
 

@@ -39,16 +39,6 @@ def proposal_codes(data: DocumentData) -> list[str]:
     return list(_active_proposals(data))
 
 
-def latest_proposal_of_unit(data: DocumentData) -> str | None:
-    """
-    Return the latest commendation proposal of the unit ``data.about``.
-
-    This keeps URLs of earlier releases working, which identified these documents by unit.
-    """
-    proposals = reversed(_active_proposals(data).values())
-    return next((item.commendation for item in proposals if item.unit == data.about), None)
-
-
 def proposal_label(data: DocumentData, code: str) -> str:
     """Return a label for a commendation proposal's documents, made of the recipient and the proposing unit."""
     proposal = _active_proposals(data)[code]

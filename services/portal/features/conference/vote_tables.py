@@ -65,20 +65,17 @@ def _nominees(
     votes = ballot.outcome.votes if ballot and ballot.outcome else {}
     rows = []
     for unit in sorted(count.units, key=lambda unit: (ranks.get(unit, len(ranks) + 1), unit)):
-        cells = [
-            number_cell(ranks.get(unit)),
-            *count.marks.get(unit, ()),
-            Cell(results.get(unit, "")),
-        ]
-        if count.is_live:
-            cells.append(number_cell(votes.get(unit)))
+        counts = [number_cell(votes.get(unit))] if count.is_live else count.marks.get(unit, ())
+        cells = [number_cell(ranks.get(unit)), *counts, Cell(results.get(unit, ""))]
         rows.append(Row(year.formatter.name(unit), cells))
-    labels = [t("Đơn vị", "Unit"), t("Hạng", "Rank")]
-    if count.is_live:
-        # The votes come last, because programs read the released download's columns by their places.
-        labels += [t("Kết quả", "Result"), t("Tán thành", "For")]
-    else:
-        labels += [t("Tán thành", "For"), t("Không tán thành", "Against"), t("Kết quả", "Result")]
+    against = [] if count.is_live else [t("Không tán thành", "Against")]
+    labels = [
+        t("Đơn vị", "Unit"),
+        t("Hạng", "Rank"),
+        t("Tán thành", "For"),
+        *against,
+        t("Kết quả", "Result"),
+    ]
     return Table(count.title, rows, [[*map(Heading, labels)]])
 
 

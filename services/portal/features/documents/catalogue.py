@@ -48,7 +48,7 @@ class DocumentKind:
     The function ``write`` builds a document, and the function ``subjects`` lists what it can be about: units,
     inspections, conferences, ballots, titles, offices or the whole year (:data:`subjects.YEAR`). If
     ``is_list`` is true, the document is also offered as an Excel workbook. ``label`` returns a display name
-    for such an item if it has none, and ``alias`` finds the item from a URL of an earlier release.
+    for such an item if it has none.
     ``sources`` returns the log entries that the document is based on, so that it can say who entered them.
     ``rests_on`` lists the kinds of result that it prints; it opens with a warning while one is outdated.
     ``filled`` lists the subjects for which it is more than an outline; the others are only reached by address.
@@ -64,7 +64,6 @@ class DocumentKind:
     write: Callable[[DocumentData], OfficialDocument | None]
     is_list: bool = False
     label: Callable[[DocumentData, str], str] | None = None
-    alias: Callable[[DocumentData], str | None] | None = None
     sources: recorded.Sources | None = None
     rests_on: tuple[str, ...] = ()
     filled: Callable[[DocumentData], list[str]] | None = None
@@ -101,8 +100,8 @@ DOCUMENT_KINDS: Final = {
         DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", proposal.units_with_returned_dossier, proposal.build_dossier_return_letter),
         DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", proposal.year_if_awards_decided, proposal.build_award_notice, is_list=True, rests_on=("award",), corrections=versions.of_awards),
         DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label, notes=decision.left_out_notes, rests_on=("proposal", "award")),
-        DocumentKind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_request, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.position_reader_for_table(commendations, about="commendation")),
-        DocumentKind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
+        DocumentKind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_request, is_list=True, label=commendation.proposal_label, sources=recorded.position_reader_for_table(commendations, about="commendation")),
+        DocumentKind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_decision, label=commendation.proposal_label),
     )
 }  # fmt: skip
 """The kinds of document by URL code, in the order of the year."""
@@ -119,10 +118,7 @@ def build_document(
     """Build a document of *cycle*, or return ``None`` if the log does not have its data yet."""
     data = DocumentData(read, cycle, about, Formatter("vi", read, cycle), boxes)
     if about not in kind.subjects(data):
-        subject = kind.alias(data) if kind.alias else None
-        if subject is None:
-            return None
-        data = replace(data, about=subject)
+        return None
     name = f"{data.cluster}/{kind.code}/{data.about}"
     own = (details or Details()).of_document(name, _version(kind, data))
     paper = kind.write(replace(data, details=own))

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from fastapi import APIRouter, Response
-from fastapi.responses import RedirectResponse
 
 from services.portal.core.desk.request_context import (
     ROOT,
@@ -24,7 +23,6 @@ def guide_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLe
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _GuidePages(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{ROOT}/chu-ky", pages.show_signature_guide)
-        routes.add_api_route(f"{prefix}{ROOT}/giua-nam", pages.lead_to_help)
     return routes
 
 
@@ -36,7 +34,3 @@ class _GuidePages(DeskPages):
         with self.read_models.open_snapshot() as read:
             path = f"{ROOT}/chu-ky"
             return self.render_page("signature.html", path, read, self.live.latest_snapshot())
-
-    def lead_to_help(self) -> Response:
-        """Lead from the address of the former mid-year guide to the help page."""
-        return RedirectResponse(f"{'/en' if self.language == 'en' else ''}/tro-giup", 303)

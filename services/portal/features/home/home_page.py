@@ -4,22 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 
-from fastapi import APIRouter, Query, Request
+from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.core.rendering.page_route import TABLE_PARAMETER, PageRoute
+from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
-from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
 from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.board import read_progress_board, read_progress_boards
-from services.reporting.projections.year.cycles import all_cycles, cycles, find_cycle, milestones
+from services.reporting.projections.year.board import read_progress_boards
+from services.reporting.projections.year.cycles import cycles, find_cycle, milestones
 from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
 
@@ -34,9 +32,6 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 CLUSTERS_PER_PAGE: Final = 5
-_MAX_BOARDS: Final = 12
-"""The number of newest cycles whose progress is computed for the download."""
-_LATEST_ENTRIES: Final = 10
 
 YearFilter = Annotated[str, Query(alias="nam", pattern=r"^([0-9]{4})?$")]
 ClusterFilter = Annotated[str, Query(alias="cum", max_length=40)]
@@ -61,13 +56,9 @@ def home_page(site: Site, language: str) -> APIRouter:
 
     @routes.get("/")
     def show_home(
-        request: Request, year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
+        year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
     ) -> HTMLResponse:
         with site.read_models.open_snapshot() as read:
-            # The page no longer shows the tables that its released download addresses give.
-            if TABLE_PARAMETER in request.query_params:
-                tables = _tables_context(read)
-                return site.renderer.render_page("home_tables.html", language, "/", read, **tables)
             context = _home_context(read, int(year) if year else None, cluster, page)
             return site.renderer.render_page(
                 "home.html", language, "/", read, source="/v1/cycles", **context
@@ -110,24 +101,6 @@ def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int)
             for cycle, board in zip(found, boards, strict=True)
             if cycle is not None
         ],
-    }
-
-
-def _tables_context(read: ReadSnapshot) -> dict[str, Any]:
-    """Select every cycle, those with results first, and the latest log entries."""
-    finished = {
-        cycle for (cycle,) in read.values(milestones, "cycle", milestone={"ranking", "award"})
-    }
-    years = [
-        (cycle, read_progress_board(read, cycle.cycle) if place < _MAX_BOARDS else None)
-        for place, cycle in enumerate(all_cycles(read))
-    ]
-    years.sort(key=lambda year: year[0].cycle not in finished)
-    return {
-        "years": years,
-        "outstanding_steps": outstanding_steps,
-        "late_reports": late_reports,
-        "latest": timeline_entries(read, most=_LATEST_ENTRIES),
     }
 
 

@@ -53,7 +53,6 @@ class TabDownload:
         elif cell.kind in {"number", "whole"} and isinstance(value, Decimal | int):
             if value == int(value):
                 shown = figure(shown, int(value))
-            elif not self.english:
-                # The released English files have a fraction as text, with the tab's decimal comma.
+            else:
                 shown = figure(shown, Decimal(value).normalize())
         return file_value(join(shown), is_typed=True)

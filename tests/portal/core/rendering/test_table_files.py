@@ -14,13 +14,12 @@ import openpyxl
 import pytest
 from markupsafe import Markup
 
-from services.portal.core.rendering.downloads import numbered_downloads
 from services.portal.core.rendering.elements import Elements
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_tables import Column, PageTable
 from services.reporting.columns import DESCRIPTION_KEY, METADATA
 from tests.portal.features.workspace.office import CYCLE as OFFICE_CYCLE
-from tests.portal.features.workspace.office import RANKED, SET_UP, day, new_cluster
+from tests.portal.features.workspace.office import RANKED, SET_UP, day, new_cluster, scoring_table
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
 from tests.reporting.year import founding
@@ -82,15 +81,14 @@ async def test_every_table_of_a_page_is_offered_as_csv_and_as_a_workbook(
     tables = page.count("<table")
     names = re.findall(r"bang=([a-z0-9-]+)\.csv", page)
     assert len(set(names)) == tables > 0
-    for number, name in enumerate(names, 1):
+    for name in names:
         assert f"bang={name}.xlsx" in page
         head, *rows = rows_of(await client.get(with_file(path, f"{name}.csv")))
-        assert rows_of(await client.get(with_file(path, f"{number}.csv"))) == [head, *rows]
         assert all(len(row) == len(head) for row in rows)
     book = openpyxl.load_workbook(
-        BytesIO((await client.get(with_file(path, f"{tables}.xlsx"))).content)
+        BytesIO((await client.get(with_file(path, f"{name}.xlsx"))).content)
     )
-    assert [cell.value for cell in book.worksheets[0][1]] == head
+    assert tuple(head) in book.worksheets[0].values
 
 
 def offered_tables(page):
@@ -128,24 +126,28 @@ async def test_a_download_has_the_values_that_its_page_shows(path, client):
                 assert comparable(row[place] + remark).startswith(comparable(cell)), (name, row)
 
 
-def test_a_number_keeps_its_table_when_a_page_adds_or_moves_tables():
-    assert numbered_downloads("unit.html", ["moi", "cum", "ten", "ket-qua"]) == {
-        "1": "ket-qua", "2": "ten", "3": "cum"
-    }  # fmt: skip
-
-
 async def test_numbers_and_moments_of_a_page_are_numbers_and_moments_in_its_files(
     client: httpx.AsyncClient,
 ) -> None:
     for root in ("", "/en"):
-        ranking = (await client.get(f"{root}{YEAR}/xep-hang?bang=1.xlsx")).content
+        ranking = (await client.get(f"{root}{YEAR}/xep-hang?bang=xep-hang.xlsx")).content
         first = [cell.value for cell in openpyxl.load_workbook(BytesIO(ranking)).worksheets[0][2]]
         assert (first[0], first[2]) == (1, 98.5)
-        awards = rows_of(await client.get(f"{root}{YEAR}/khen-thuong?bang=1.csv"))
+        awards = rows_of(await client.get(f"{root}{YEAR}/khen-thuong?bang=khen-thuong.csv"))
         assert awards[1][4] == "11920000"
-    log = (await client.get(f"/su-kien?subject={CYCLE}&bang=1.xlsx")).content
+    log = (await client.get(f"/su-kien?subject={CYCLE}&bang=su-kien.xlsx")).content
     entry = [cell.value for cell in openpyxl.load_workbook(BytesIO(log)).worksheets[0][2]]
-    assert entry[:4:2] == [192, datetime(2021, 2, 26, 9)]  # noqa: DTZ001 - a sheet's time has no zone
+    assert entry[:5:4] == [192, datetime(2021, 2, 26, 9)]  # noqa: DTZ001 - a sheet's time has no zone
+
+
+async def test_a_tabs_fraction_is_a_number_in_english_too(tmp_path):
+    office = new_cluster(tmp_path)
+    table = {"quy-che/bang-diem": scoring_table(("1", 10))}
+    await office.sign(SET_UP | table | {"cum-cham/AA/1": "8,5"})
+
+    rows = rows_of(await office.client.get(f"/en/nam/{OFFICE_CYCLE}/diem?bang=diem.csv"))
+
+    assert "8.5" in rows[1]
 
 
 def downloaded(column, *cells):
@@ -202,14 +204,16 @@ async def test_text_that_looks_like_a_formula_stays_text(
     projector.apply(log.raw)
     async with visit(site_on(engine)) as client:
         path = "/cum/BVHTTDL/BGPB"
-        rows = rows_of(await client.get(f"{path}?bang=1.csv"))
-        book = openpyxl.load_workbook(BytesIO((await client.get(f"{path}?bang=1.xlsx")).content))
+        rows = rows_of(await client.get(f"{path}?bang=lanh-dao.csv"))
+        book = openpyxl.load_workbook(
+            BytesIO((await client.get(f"{path}?bang=lanh-dao.xlsx")).content)
+        )
     assert f"'{formula}" in rows[1]
     cells = {cell.value: cell.data_type for cell in book.worksheets[0][2]}
     assert cells[formula] == "s"
 
 
-@pytest.mark.parametrize("file", ["99.csv", "0.csv", "1.pdf", "", "1.csv.exe", "١.csv"])
+@pytest.mark.parametrize("file", ["1.csv", "xep-hang.pdf", "", "xep-hang.csv.exe", "١.csv"])
 async def test_a_table_that_a_page_does_not_have_is_not_found(
     file: str, client: httpx.AsyncClient
 ) -> None:
@@ -258,14 +262,6 @@ async def test_every_table_is_open_data_and_its_columns_are_explained(
     meant = rows_of(await client.get("/du-lieu-mo/tu-dien.csv"))
     assert {row[1] for row in meant[1:]} == set(METADATA.tables)
     assert (await client.get("/du-lieu-mo/khong_co.csv")).status_code == 404
-
-
-async def test_the_home_page_downloads_its_years_and_the_latest_entries(client) -> None:
-    years, latest = [(await client.get(f"/?bang={n}.csv")).text.splitlines() for n in (1, 2)]
-
-    assert [line[:4] for line in years[1:]] == ["2020", "2021"]
-    assert "nộp muộn" in years[1]
-    assert (latest[0].endswith("Mục,Sự kiện,Lúc,Kết quả"), len(latest)) == (True, 11)
 
 
 def test_a_remark_has_a_column_after_the_last():

@@ -51,8 +51,8 @@ async def reader(amended, visit):
         yield client
 
 
-async def sheet(reader, number, query):
-    answer = (await reader.get(f"/thong-ke?bang={number}.xlsx&{query}")).raise_for_status()
+async def sheet(reader, name, query):
+    answer = (await reader.get(f"/thong-ke?bang={name}.xlsx&{query}")).raise_for_status()
     found = openpyxl.load_workbook(BytesIO(answer.content)).active
     rows = list(found.iter_rows(min_row=2))
     assert found.column_dimensions["A"].width >= max(len(row[0].value) for row in rows)
@@ -62,7 +62,7 @@ async def sheet(reader, number, query):
 
 @pytest.mark.everyday("award_statistics")
 async def test_each_award_in_force_counts_once(reader):
-    assert await sheet(reader, 1, "nam=2020") == [
+    assert await sheet(reader, "tong-hop", "nam=2020") == [
         ("=1+1 <b>", UNIT, 1, 0, None, None),
         (PRAISE, DIVISION, 1, 0, 2_980_000, None),
         (PRAISE, PERSON, 1, 0, 2_980_000, None),
@@ -73,7 +73,7 @@ async def test_each_award_in_force_counts_once(reader):
 
 
 async def test_the_latest_year_stands_beside_the_one_before_with_former_members(reader):
-    assert [row for row in await sheet(reader, 2, "") if row[2] == UNIT] == [
+    assert [row for row in await sheet(reader, "co-quan", "") if row[2] == UNIT] == [
         ("Sở Mới", "=1+1 <b>", UNIT, None, 1, None, None),
         ("Sở Mới", PRAISE, UNIT, None, 1, None, 2_980_000),
         ("Sở VHTTDL Cao Bằng", PRAISE, UNIT, None, 1, None, 2_980_000),
@@ -94,15 +94,22 @@ async def test_a_ranked_unit_without_an_award_has_zero_and_one_without_a_rate_no
     log.publish_event(MINISTRY, free, NEXT)
     with followed(log, tmp_path) as engine:
         async with visit(site_on(engine)) as reader:
-            assert (await sheet(reader, 1, "co-quan=LCH"))[0] == (FLAG, UNIT, 1, 0, None, None)
+            assert (await sheet(reader, "tong-hop", "co-quan=LCH"))[0] == (
+                FLAG,
+                UNIT,
+                1,
+                0,
+                None,
+                None,
+            )
 
 
 async def test_an_office_sees_its_own_awards_and_an_authority_those_of_its_units(reader):
-    assert await sheet(reader, 2, "co-quan=SLA") == [
+    assert await sheet(reader, "co-quan", "co-quan=SLA") == [
         ("Sở VHTTDL Sơn La", FLAG, UNIT, 1, 0, 11_920_000, None),
         ("Tổng cộng", None, None, 1, 0, 11_920_000, None),
     ]
-    assert await sheet(reader, 2, "co-quan=BVHTTDL") == await sheet(reader, 2, "")
+    assert await sheet(reader, "co-quan", "co-quan=BVHTTDL") == await sheet(reader, "co-quan", "")
     assert "Chưa có khen thưởng nào" in (await reader.get("/thong-ke?co-quan=LCH")).text
     assert (await reader.get("/thong-ke?co-quan=KHONG")).status_code == 404
 
@@ -150,7 +157,7 @@ async def test_offices_own_decisions_count_as_corrected_and_not_once_withdrawn(t
     money = "Tiền thưởng chung của các danh hiệu do cơ quan tự xét"
     with followed(log, tmp_path) as engine:
         async with visit(site_on(engine)) as reader:
-            assert await sheet(reader, 2, "") == [
+            assert await sheet(reader, "co-quan", "") == [
                 ("Văn phòng", "Giấy khen", DIVISION, 2, None, None, None),
                 ("Văn phòng", "Giấy khen", PERSON, 8, None, None, None),
                 ("Văn phòng", money, None, None, None, 800, None),

@@ -224,9 +224,6 @@ async def test_a_unit_has_one_table_of_results_and_the_ranking_shows_last_years(
     ]  # fmt: skip
     page = (await office.client.get("/don-vi/AA")).text
     assert re.findall(r"bang=([\w-]+)\.csv", page)[:2] == ["ket-qua", "ten"]
-    # The released numbers of the downloads stay, although the page shows one table fewer.
-    assert "Cấp khen thưởng" in (await office.client.get("/don-vi/AA?bang=2.csv")).text
-    assert "Tên ngắn" in (await office.client.get("/don-vi/AA?bang=3.csv")).text
     path = f"/nam/{later}/xep-hang"
     assert "Hạng năm trước" in (await office.client.get(path)).text
     assert [int(row["Hạng năm trước"]) for row in await downloaded(office, path, "xep-hang")] == [

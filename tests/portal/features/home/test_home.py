@@ -128,11 +128,11 @@ async def test_the_home_page_filters_and_pages_the_clusters(tmp_path, visit, mon
 
 
 async def test_the_list_of_units_is_paged_and_exported_whole(client, monkeypatch):
-    everything = (await client.get("/don-vi?bang=1.csv")).text
+    everything = (await client.get("/don-vi?bang=don-vi.csv")).text
     monkeypatch.setattr(routes, "UNITS_PER_PAGE", 3)
 
     assert len((await main_of(client, "/don-vi")).xpath(".//tbody/tr")) == 3
-    assert (await client.get("/don-vi?bang=1.csv")).text == everything
+    assert (await client.get("/don-vi?bang=don-vi.csv")).text == everything
 
 
 @pytest.mark.parametrize(

@@ -103,7 +103,6 @@ async def test_who_was_cut_off_by_a_limit_in_march_is_told_so_and_the_authority_
         told = authority.partition("Quá hạn đăng ký, chưa đăng ký: 2020")[2].partition("</section>")
         assert "Sở VHTTDL Sơn La" in told[0]
         assert told[0].count('href="/ban-lam-viec/BVHTTDL/') == 2
-        assert (await visitor.get("/ban-lam-viec/giua-nam")).headers["location"] == "/tro-giup"
 
 
 async def test_a_later_limit_in_a_regulation_issued_again_lets_units_register(

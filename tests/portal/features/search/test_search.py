@@ -66,7 +66,7 @@ async def test_the_count_is_that_of_all_pages_and_the_export_has_them_all(
     total = int(re.findall(r"(\d+) sự kiện", Page.read(second.text).text)[0])
     assert total > 2 * PAGE_SIZE
     assert second.text.count('<th scope="row"') == PAGE_SIZE
-    file = await client.get("/tim", params={"q": "2020", "trang": 2, "bang": "1.csv"})
+    file = await client.get("/tim", params={"q": "2020", "trang": 2, "bang": "su-kien.csv"})
     assert len(list(csv.reader(io.StringIO(file.text)))) == 1 + total
 
 
@@ -81,7 +81,7 @@ async def test_a_search_of_an_earlier_state_finds_only_what_was_there(
 async def test_an_export_of_the_timeline_has_the_entries_of_all_pages(
     kind: str, client: httpx.AsyncClient
 ) -> None:
-    file = await client.get(f"/su-kien?before=50&bang=1.{kind}")
+    file = await client.get(f"/su-kien?before=50&bang=su-kien.{kind}")
     if kind == "csv":
         rows = list(csv.reader(io.StringIO(file.text)))
     else:
@@ -93,7 +93,7 @@ async def test_a_table_too_long_for_a_workbook_is_sent_whole_as_csv(
     client: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("services.portal.core.rendering.table_export.MAX_WORKBOOK_ROWS", 3)
-    file = await client.get("/don-vi?bang=1.xlsx")
+    file = await client.get("/don-vi?bang=don-vi.xlsx")
     assert file.headers["content-type"].startswith("text/csv")
     assert "Sơn La" in file.text
 

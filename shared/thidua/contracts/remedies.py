@@ -102,7 +102,3 @@ def _field_value_parser(kind: type[EventData], name: str) -> TypeAdapter[Any]:
         Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation
     )
     return TypeAdapter(annotation)
-
-
-# Released programs reach these parts of the table as attributes of the package.
-from thidua.contracts.remedies import ballots, cycles, pledges, registry  # noqa: E402, F401 - they filter the table above

@@ -1,1 +1,0 @@
-from thidua.audit.log_position import *

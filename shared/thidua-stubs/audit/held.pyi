@@ -1,1 +1,0 @@
-from thidua.audit.verified_archive import *

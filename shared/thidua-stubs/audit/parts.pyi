@@ -1,3 +1,0 @@
-from thidua.audit.workers import *
-from thidua.audit.workers import WorkerFindings
-Part = WorkerFindings

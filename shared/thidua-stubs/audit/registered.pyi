@@ -1,1 +1,0 @@
-from thidua.audit.registered_keys import *

@@ -1,1 +1,0 @@
-from thidua.audit.secret_ballots import *

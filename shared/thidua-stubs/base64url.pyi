@@ -1,1 +1,0 @@
-from thidua.signing.base64url import *

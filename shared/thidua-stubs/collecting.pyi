@@ -1,1 +1,0 @@
-from thidua.service.garbage_collection import *

@@ -1,1 +1,0 @@
-from thidua.custody.choices import *

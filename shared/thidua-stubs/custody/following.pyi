@@ -1,1 +1,0 @@
-from thidua.custody.verified_log import *

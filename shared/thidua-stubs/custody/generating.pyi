@@ -1,1 +1,0 @@
-from thidua.custody.key_ceremony import *

@@ -1,1 +1,0 @@
-from thidua.custody.secret_store import *

@@ -1,1 +1,0 @@
-from thidua.custody.election_state import *

@@ -1,1 +1,0 @@
-from thidua.deciding.derived_events import *

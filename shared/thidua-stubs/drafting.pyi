@@ -1,3 +1,0 @@
-from thidua.deciding.batch import *
-from thidua.deciding.batch import UnloggedResponse
-Answer = UnloggedResponse

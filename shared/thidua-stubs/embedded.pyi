@@ -1,1 +1,0 @@
-from thidua.service.embedded_redis import *

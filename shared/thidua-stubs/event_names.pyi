@@ -1,1 +1,0 @@
-from thidua.words.events import *

@@ -1,1 +1,0 @@
-from thidua.deciding.evolve import *

@@ -1,1 +1,0 @@
-from thidua.excel.confirmation import *

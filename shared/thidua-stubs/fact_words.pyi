@@ -1,1 +1,0 @@
-from thidua.refusals.fact_words import *

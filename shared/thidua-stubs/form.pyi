@@ -1,1 +1,0 @@
-from thidua.client.validation import *

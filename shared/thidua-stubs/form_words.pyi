@@ -1,1 +1,0 @@
-from thidua.refusals.form_words import *

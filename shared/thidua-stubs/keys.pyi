@@ -1,1 +1,0 @@
-from thidua.signing.key_ring import *

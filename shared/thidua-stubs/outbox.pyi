@@ -1,1 +1,0 @@
-from thidua.client.outbox import *

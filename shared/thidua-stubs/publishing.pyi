@@ -1,1 +1,0 @@
-from thidua.client.door_client import *

@@ -1,3 +1,0 @@
-from thidua.client.receipts import *
-from thidua.client.receipts import ReceiptClaims
-Receipt = ReceiptClaims

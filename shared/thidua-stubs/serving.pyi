@@ -1,1 +1,0 @@
-from thidua.service.app import *

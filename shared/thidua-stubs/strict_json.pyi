@@ -1,1 +1,0 @@
-from thidua.signing.strict_json import *

@@ -1,1 +1,0 @@
-from thidua.service.progress import *

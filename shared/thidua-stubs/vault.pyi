@@ -1,1 +1,0 @@
-from thidua.client.personal_data import *

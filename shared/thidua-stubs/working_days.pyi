@@ -1,1 +1,0 @@
-from thidua.deciding.working_days import *
