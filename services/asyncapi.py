@@ -181,8 +181,8 @@ class ReleasedSchemaNames(GenerateJsonSchema):
     """A generator that keeps the published names of the two schemas called ``Finding``, which contain a module's name."""
 
     def normalize_name(self, name: str) -> str:
-        released = name.replace("_topics.scoring.", "units.").replace(
-            "_topics.nominations.", "ballots."
+        released = name.replace("topics.scoring.", "units.").replace(
+            "topics.nominations.", "ballots."
         )
         return super().normalize_name(released)
 

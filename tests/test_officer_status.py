@@ -13,9 +13,9 @@ STATUSES = get_args(get_type_hints(Officer)["status"])
 OF_OFFICERS_ONLY = set(STATUSES) - {"refused", "ended"}
 """Files, keys and events are refused or ended too, so those two count only in a file that deals with officers."""
 READERS = {
-    "shared/thidua/deciding/_dated_officers.py",
-    "shared/thidua/deciding/_officers.py",
-    "shared/thidua/deciding/_seats.py",
+    "shared/thidua/deciding/dated_officers.py",
+    "shared/thidua/deciding/officers.py",
+    "shared/thidua/deciding/seats.py",
     "shared/thidua/deciding/registry.py",
     # The rules of released judge versions
     "services/ballots/domain/event_context.py",

@@ -8,7 +8,7 @@ from urllib.parse import unquote
 
 from starlette.requests import cookie_parser
 
-from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
+from thidua.client.access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -16,7 +16,7 @@ from starlette.types import Scope
 from services.access.credentials import CURRENT, Credentials, read_credentials
 from services.access.policy import AccessLevel, required_level
 from services.access.readers import AccessDenial, KeyDirectory, Reader, identify_reader
-from thidua.client._access import CHALLENGE
+from thidua.client.access import CHALLENGE
 from thidua.clock import WallClock
 from thidua.refusals import Code, problem
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
-from thidua._language import both, concat
 from thidua.errors import SettingsError
+from thidua.language import both, concat
 from thidua.operating_system import sync_folder
 
 if TYPE_CHECKING:

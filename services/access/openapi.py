@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, Final
 
 from services.access.policy import AccessLevel, required_level
-from thidua.client._access import CHALLENGE
+from thidua.client.access import CHALLENGE
 
 _SCHEME: Final = "access"
 _LEVELS_WITH_HEADER: Final = frozenset(

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pydantic import ValidationError
 
 from services.access.publisher_tokens import is_publisher_token_missing
-from thidua.client._access import (
+from thidua.client.access import (
     MAX_SESSION_SECONDS,
     READ_TOKEN_PREFIX,
     SESSION_TYPE,

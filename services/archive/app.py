@@ -26,9 +26,9 @@ from services.reporting.database import all_generations, has_bookkeeping_tables,
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock
-from thidua.log._replication import ReplicatedRedis
-from thidua.service._background import BackgroundTask
-from thidua.service._sentinel import is_sentinel_url
+from thidua.log.replication import ReplicatedRedis
+from thidua.service.background import BackgroundTask
+from thidua.service.sentinel import is_sentinel_url
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -88,7 +88,7 @@ def _create_cosigner(archive: Archive, policy: Policy) -> CosignatureCollector:
     import httpx  # noqa: PLC0415 - slow import that only a log with witnesses needs
 
     from services.archive.cosigning import CosignatureCollector  # noqa: PLC0415 - it imports httpx
-    from thidua._network import AsyncTransport  # noqa: PLC0415 - it imports httpx
+    from thidua.network import AsyncTransport  # noqa: PLC0415 - it imports httpx
 
     return CosignatureCollector(archive, policy, httpx.AsyncClient(transport=AsyncTransport()))
 

@@ -8,7 +8,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua.atomic_files import write_whole
-from thidua.audit._caveats import Severity
+from thidua.audit.caveats import Severity
 from thidua.audit.checks import CHECKS, Verdict
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ import structlog
 
 from thidua.clock import from_ms, local_day
 from thidua.log.entry import arrival_of
-from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
+from thidua.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.kept_notes import PACKED, KeptNotes
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.prints import FOLDER as PRINTS

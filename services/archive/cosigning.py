@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import structlog
 
-from thidua._network import failure_reason
-from thidua.service._background import BackgroundTask
+from thidua.network import failure_reason
+from thidua.service.background import BackgroundTask
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.witness import SIZE_TYPE, write_request
 

@@ -20,9 +20,9 @@ from redis.exceptions import ResponseError
 
 from services.archive.event_source import position_of
 from services.archive.subscribers import BUILT_IN_SUBSCRIBERS, subscribers_with_redis_user
-from thidua.log._replication import ReplicatedRedis
 from thidua.log.names import parse_stream_id
-from thidua.service._background import BackgroundTask
+from thidua.log.replication import ReplicatedRedis
+from thidua.service.background import BackgroundTask
 
 if TYPE_CHECKING:
     from services.archive.event_source import Batch, EventSource, Head

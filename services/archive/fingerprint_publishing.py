@@ -17,7 +17,7 @@ from services.reporting.fingerprint import (
 )
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.atomic_files import write_whole
-from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
+from thidua.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.prints import FOLDER, PublishedPrints
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ from thidua.contracts.envelope import type_of
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
-from thidua.service._background import BackgroundTask
+from thidua.service.background import BackgroundTask
 from thidua.signing import payload_of
 
 if TYPE_CHECKING:

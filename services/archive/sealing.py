@@ -15,7 +15,7 @@ from services.archive.gatekeeper import CLOSED, PAGE, WriteGateController
 from services.archive.metrics import ArchiveMetrics
 from services.archive.store import ArchiveLockedError
 from thidua.errors import StopError, ThiduaError
-from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
+from thidua.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.service.stream_reader import Follower
 from thidua.service.tracing import ConsumerSpans, traced
 from thidua.signing import parse_jws

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
     from services.archive.check_results import VerificationRecord
     from services.archive.store import Archive, SealedLog
-    from thidua.service._background import BackgroundTask
+    from thidua.service.background import BackgroundTask
     from thidua.tlog.policy import Policy
 
 log = structlog.get_logger(__name__)

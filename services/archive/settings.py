@@ -12,8 +12,8 @@ from services.archive.signer import parse_checkpoint_signer
 from services.archive.store import PUBLIC
 from services.reporting.settings import ArchiveReaderSettings
 from thidua.errors import SettingsError
-from thidua.tlog._log_keys import read_log_keys
 from thidua.tlog.faults import ArchiveFaultError
+from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, read_policy
 

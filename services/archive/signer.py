@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from thidua._ownership import copy_owner
 from thidua.atomic_files import sync_folders, write_whole
+from thidua.ownership import copy_owner
 from thidua.signing import SigningKey
-from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
-from thidua.tlog._log_keys import LOG_KEYS, names_key, write_log_keys
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.kept_notes import PACK, KeptNotes, write_pack
+from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
+from thidua.tlog.log_keys import LOG_KEYS, names_key, write_log_keys
 from thidua.tlog.notes import MOST_NOTE_BYTES, NoteSigner, read_checkpoint, read_note
 from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER as PRINTS

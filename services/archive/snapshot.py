@@ -7,10 +7,10 @@ from io import RawIOBase
 from typing import TYPE_CHECKING, Final
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from thidua.tlog._key_fingerprint import LOG_KEY
-from thidua.tlog._log_keys import LOG_KEYS
 from thidua.tlog.addresses import read_address
 from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.key_fingerprint import LOG_KEY
+from thidua.tlog.log_keys import LOG_KEYS
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import (

@@ -20,20 +20,20 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from services.archive.sealed_state import VerifierStateCache
-from thidua._ownership import copy_owner
 from thidua.atomic_files import write_whole
 from thidua.audit.authentic import NotAuthenticError
 from thidua.errors import LogCorruptError, RetryError, StopError, ThiduaError
 from thidua.journal import Journal
 from thidua.log.entry import read_entry
-from thidua.tlog._key_fingerprint import (
+from thidua.ownership import copy_owner
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.key_fingerprint import (
     LOG_KEY,
     key_fingerprint,
     read_claimed_policy,
     write_log_key,
 )
-from thidua.tlog._log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
-from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
 from thidua.tlog.merkle import EMPTY_ROOT
 from thidua.tlog.notes import (
     MOST_NOTE_BYTES,

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
+from thidua.language import both
 from thidua.log import EntryError
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint

@@ -14,15 +14,15 @@ from thidua.clock import format_ms, from_ms, parse_rfc3339, to_ms
 from thidua.contracts import SERVICES, service_of, wire_names
 from thidua.contracts.envelope import Envelope
 from thidua.contracts.units import ClockAdvanced, KeyRevoked
-from thidua.deciding._sandbox_time import LAST_ARRIVAL_MS, too_early
 from thidua.deciding.log_index import service_key_id
 from thidua.deciding.registry import Key
+from thidua.deciding.sandbox_time import LAST_ARRIVAL_MS, too_early
 from thidua.errors import MalformedError, RejectError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
-from thidua.signing._trial import TRIAL_TYP, with_event_header
+from thidua.signing.trial import TRIAL_TYP, with_event_header
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

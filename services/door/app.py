@@ -26,10 +26,10 @@ from services.door.receipt_routes import receipt_routes
 from services.door.redis_streams import PublisherStreams
 from services.door.routes import event_routes
 from services.door.settings import DoorSettings
-from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
+from thidua.client.access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
 from thidua.log import Names, clock_watch
 from thidua.log.entry_index import EntryIndex
-from thidua.service._background import BackgroundTask
+from thidua.service.background import BackgroundTask
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.health_routes import tell_health
 from thidua.service.stream_reader import (

@@ -19,7 +19,7 @@ from services.door.openapi import (
     problem_responses,
 )
 from thidua.contracts import CONTRACTS
-from thidua.contracts._declared import BY_WORD
+from thidua.contracts.declared import BY_WORD
 from thidua.refusals import CATALOGUE, Code, problem
 
 _NEWEST_VERSIONS: Final = {

@@ -14,8 +14,8 @@ from pydantic import BaseModel, ConfigDict, Field, StringConstraints
 
 from services.door.admission import NotAdmittedError
 from thidua.deciding.log_index import id_key
-from thidua.log._replication import ReplicatedRedis
 from thidua.log.redis_log import Script
+from thidua.log.replication import ReplicatedRedis
 from thidua.refusals import Code
 
 if TYPE_CHECKING:

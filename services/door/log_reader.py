@@ -19,13 +19,13 @@ from services.door.responses import (
     logged_event_response,
     pending_response,
 )
-from thidua.client._receipt_files import sign_arrivals
+from thidua.client.receipt_files import sign_arrivals
 from thidua.client.receipts import DOOR, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import service_source
 from thidua.log import read_entry
-from thidua.log._replication import ReplicatedRedis
+from thidua.log.replication import ReplicatedRedis
 from thidua.refusals import Code
 from thidua.service.indexing import entries_under, standing
 from thidua.signing import parse_jws

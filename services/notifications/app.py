@@ -36,9 +36,9 @@ from thidua.clock import WallClock
 from thidua.errors import RetryError
 from thidua.log import Names
 from thidua.refusals import Code, problem
-from thidua.service._background import BackgroundTask
-from thidua.service._optional_settings import rejections
+from thidua.service.background import BackgroundTask
 from thidua.service.health_routes import tell_health
+from thidua.service.optional_settings import rejections
 from thidua.service.stream_reader import REDIS_SILENT, new_broker
 
 if TYPE_CHECKING:

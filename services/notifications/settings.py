@@ -22,10 +22,10 @@ from services.notifications.news import QUIET_SECONDS
 from services.notifications.smtp import SmtpSender, SmtpServer, is_address
 from services.notifications.webhook import Target
 from services.reporting.settings import ArchiveReaderSettings
-from thidua._language import both, concat
 from thidua.client.feed import FeedFilter
 from thidua.contracts import CONTRACTS
 from thidua.errors import SettingsError
+from thidua.language import both, concat
 
 _CODE: Final = "[A-Z0-9][A-Z0-9-]{1,15}"
 _Model = TypeVar("_Model", bound=BaseModel)

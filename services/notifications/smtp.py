@@ -16,10 +16,10 @@ from email.utils import format_datetime, formataddr
 from typing import TYPE_CHECKING, Final, NamedTuple, Self
 from urllib.parse import unquote, urlsplit
 
-from thidua._language import both, concat
-from thidua._network import failure_reason
 from thidua.clock import LOCAL
 from thidua.errors import RetryError, ThiduaError
+from thidua.language import both, concat
+from thidua.network import failure_reason
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -19,7 +19,7 @@ from services.archive.event_source import position_of
 from services.notifications.intake import Intake
 from thidua.client.feed import FeedEvent, of_type
 from thidua.contracts.units import TextWithheld
-from thidua.service._background import BackgroundTask
+from thidua.service.background import BackgroundTask
 from thidua.service.logs import correlated
 from thidua.service.stream_reader import POLL_MS
 

@@ -21,7 +21,7 @@ from services.reporting.projections.registry.organisations import read_cluster_t
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.voting.ballot_queries import ballot_summaries
 from thidua.contracts import ballots as b
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection
 
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.deciding._seats import Seat
+    from thidua.deciding.seats import Seat
 
 _ASKED: Final = "asked_seats"
 """The variable that holds the keys of the requests that were mailed and still stand, by cycle."""

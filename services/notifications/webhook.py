@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING, Annotated, Final
 import httpx
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, SecretStr, field_validator
 
-from thidua._language import both, concat
-from thidua._network import AsyncTransport, failure_reason
 from thidua.errors import RetryError
+from thidua.language import both, concat
+from thidua.network import AsyncTransport, failure_reason
 
 if TYPE_CHECKING:
     import ssl

@@ -21,8 +21,8 @@ from services.reporting.projector import Projector
 from services.reporting.projector_component import ProjectorComponent
 from services.reporting.rebuild import BATCH_SIZE
 from services.reporting.settings import ArchiveReaderSettings
-from thidua.service._decoders import decode_log_entries
-from thidua.service._in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
+from thidua.service.decoders import decode_log_entries
+from thidua.service.in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
 from thidua.service.tracing import traced
 
 GATHER_SECONDS: Final = 0.02

@@ -9,7 +9,7 @@ from urllib.parse import unquote
 from sqlalchemy import URL, make_url
 from sqlalchemy.exc import ArgumentError
 
-from thidua._language import both
+from thidua.language import both
 
 POSTGRES_TIMEOUTS: Final = {
     "connect_timeout": 5,

@@ -33,8 +33,8 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from thidua.service._background import BackgroundTask
-    from thidua.service._in_order import OrderedReader
+    from thidua.service.background import BackgroundTask
+    from thidua.service.in_order import OrderedReader
     from thidua.service.metrics import Metrics
 
 log = structlog.get_logger(__name__)

@@ -33,8 +33,8 @@ from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.projections.log.parked import park_entries, parked
 from services.reporting.rows import BufferedRows
-from thidua._language import both
 from thidua.errors import LogCorruptError, StopError
+from thidua.language import both
 
 if TYPE_CHECKING:
     from sqlalchemy import Connection, Engine

@@ -9,7 +9,7 @@ from typing import Final
 
 from services.reporting.fingerprint import projection_versions
 from thidua.tlog import prints
-from thidua.tlog._release_ranges import LAST_RELEASES, last_releases
+from thidua.tlog.release_ranges import LAST_RELEASES, last_releases
 
 RELEASES_FILE: Final = Path(prints.__file__).with_name(prints.RELEASES)
 LAST_RELEASES_FILE: Final = RELEASES_FILE.with_name(LAST_RELEASES)

@@ -15,10 +15,10 @@ from services.reporting.projections.registry.organisations import find_cluster_o
 from services.reporting.projections.rulebook.rules import cycle_regulation
 from services.reporting.projections.year.board import last_valid_day, reached_milestones
 from services.reporting.projections.year.cycles import steps
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
-from thidua.words._years import year_dates
+from thidua.contracts.subject import parse_subject
+from thidua.words.years import year_dates
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -9,7 +9,7 @@ from typing import Annotated, Final
 from pydantic import Field, field_validator
 
 from services.access.settings import AccessSettings
-from thidua._language import both
+from thidua.language import both
 
 _IMAGE_TYPES: Final = (
     ("image/png", {".png"}, rb"\x89PNG"),

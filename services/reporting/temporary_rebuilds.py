@@ -29,10 +29,10 @@ from services.reporting.projections import ALL
 from services.reporting.projections.log.parked import park_entries
 from services.reporting.rows import BufferedRows
 from services.reporting.snapshot import read_snapshot
-from thidua._temporary import TemporaryFileError, temporary_folder
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import LogCorruptError, RejectError
 from thidua.log import read_entry
+from thidua.temporary import TemporaryFileError, temporary_folder
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -8,7 +8,7 @@ from services.reporting.progress import PERIOD_REPORT
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.year.board import reached_milestones
 from services.reporting.projections.year.cycles import report_step_name
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Collection

@@ -19,7 +19,7 @@ from services.reporting.columns import DESCRIPTION_KEY
 from services.reporting.free_text import free_texts, text_fields
 from services.reporting.projected_entry import to_projected_entry
 from thidua.contracts import units as u
-from thidua.contracts._citations import FILE_HASH
+from thidua.contracts.citations import FILE_HASH
 from thidua.log import read_entry
 
 if TYPE_CHECKING:

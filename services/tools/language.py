@@ -6,7 +6,7 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import Language
-from thidua.cli._terminal import LANGUAGE_HELP
+from thidua.cli.terminal import LANGUAGE_HELP
+from thidua.language import Language
 
 LanguageOption = Annotated[Language | None, typer.Option(help=LANGUAGE_HELP)]

@@ -14,11 +14,12 @@ from services.units.domain.scoring.entrants import entrants_at_closing
 from services.units.domain.scoring.score_checks import verified_scores
 from services.units.domain.scoring.standings import rank, scoring_version
 from services.units.domain.year import is_registration_needed
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import RankingRechecked
-from thidua.deciding._joining import joining_days
-from thidua.deciding._opaque_state import OpaqueState, unwrap
-from thidua.deciding._points import (
+from thidua.deciding.joining import joining_days
+from thidua.deciding.offers import NOTHING, hypothetical_event
+from thidua.deciding.opaque_state import OpaqueState, unwrap
+from thidua.deciding.points import (
     Exemption,
     Reporting,
     Score,
@@ -26,7 +27,6 @@ from thidua.deciding._points import (
     points_of,
     sum_for_unit,
 )
-from thidua.deciding.offers import NOTHING, hypothetical_event
 from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:

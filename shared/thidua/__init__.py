@@ -39,14 +39,14 @@ __all__ = [
 
 if TYPE_CHECKING:
     from thidua import events, reads, testing
-    from thidua.cli._audit_log import AuditReport, audit_log
-    from thidua.client._async_client import AsyncClient
-    from thidua.client._client import Client, connect
-    from thidua.client._reading import ReadError, Reading
-    from thidua.client._results import Dropped, Recorded, Refused, Rejected, Result, Waiting
-    from thidua.client._trial import Trial
+    from thidua.cli.audit_log import AuditReport, audit_log
+    from thidua.client.async_client import AsyncClient
+    from thidua.client.client import Client, connect
     from thidua.client.feed import HistoryLostError, UnreadableEventError
     from thidua.client.outbox import IdUsedError
+    from thidua.client.reading import ReadError, Reading
+    from thidua.client.results import Dropped, Recorded, Refused, Rejected, Result, Waiting
+    from thidua.client.trial import Trial
     from thidua.client.validation import FormFaultsError
     from thidua.errors import RejectError, RetryError, StopError, ThiduaError
     from thidua.refusals import Code
@@ -54,12 +54,12 @@ else:
     # Every command and service imports this package, so a name is loaded on first use. Type checkers must
     # not see __getattr__, or they would accept a misspelt name.
     _EXPORTS = {
-        "cli._audit_log": ("AuditReport", "audit_log"),
-        "client._async_client": ("AsyncClient",),
-        "client._client": ("Client", "connect"),
-        "client._reading": ("ReadError", "Reading"),
-        "client._results": ("Dropped", "Recorded", "Refused", "Rejected", "Result", "Waiting"),
-        "client._trial": ("Trial",),
+        "cli.audit_log": ("AuditReport", "audit_log"),
+        "client.async_client": ("AsyncClient",),
+        "client.client": ("Client", "connect"),
+        "client.reading": ("ReadError", "Reading"),
+        "client.results": ("Dropped", "Recorded", "Refused", "Rejected", "Result", "Waiting"),
+        "client.trial": ("Trial",),
         "client.feed": ("HistoryLostError", "UnreadableEventError"),
         "client.outbox": ("IdUsedError",),
         "client.validation": ("FormFaultsError",),

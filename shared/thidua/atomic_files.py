@@ -7,8 +7,8 @@ from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, BinaryIO, Final
 
-from thidua._ownership import copy_owner
 from thidua.operating_system import sync_folder
+from thidua.ownership import copy_owner
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

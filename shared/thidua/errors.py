@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from thidua._language import both, concat, english
+from thidua.language import both, concat, english
 
 if TYPE_CHECKING:
     from thidua.refusals import Code

@@ -4,8 +4,11 @@ The model of every event type, named after the type: ``report-submitted`` is ``R
 A name stands for all versions of its type. ``make golden`` generates this file.
 """
 
-from thidua.contracts._topics.awards import AwardDecidedV2 as AwardDecided
-from thidua.contracts._topics.awards import (
+from thidua.contracts.ballots import BallotEventWithdrawn
+from thidua.contracts.base import EvidenceV3 as Evidence
+from thidua.contracts.pledges import PledgeEventWithdrawn
+from thidua.contracts.topics.awards import AwardDecidedV2 as AwardDecided
+from thidua.contracts.topics.awards import (
     AwardDowngraded,
     AwardRefused,
     AwardRevoked,
@@ -13,14 +16,14 @@ from thidua.contracts._topics.awards import (
     QuotaSet,
     ResultNotified,
 )
-from thidua.contracts._topics.classes import ClassesAdopted, UnitClassed
-from thidua.contracts._topics.commendations import (
+from thidua.contracts.topics.classes import ClassesAdopted, UnitClassed
+from thidua.contracts.topics.commendations import (
     CommendationDecided,
     CommendationProposed,
     CommendationRefused,
     CommendationRevoked,
 )
-from thidua.contracts._topics.conference import (
+from thidua.contracts.topics.conference import (
     AttendanceRecorded,
     ClusterReportSubmitted,
     ConferenceAdjourned,
@@ -34,23 +37,23 @@ from thidua.contracts._topics.conference import (
     RankingApproved,
     ScoresAccepted,
 )
-from thidua.contracts._topics.dossiers import (
+from thidua.contracts.topics.dossiers import (
     DossierAppraised,
     DossierCompleted,
     DossierReceived,
     DossierReturned,
     DossierSubmitted,
 )
-from thidua.contracts._topics.evidence import EvidenceChecked, EvidenceDeleted, PaperAttached
-from thidua.contracts._topics.evidence import EvidenceStoredV2 as EvidenceStored
-from thidua.contracts._topics.honours import HonourRulesSetV2 as HonourRulesSet
-from thidua.contracts._topics.honours import HonoursDecidedV2 as HonoursDecided
-from thidua.contracts._topics.inspections import (
+from thidua.contracts.topics.evidence import EvidenceChecked, EvidenceDeleted, PaperAttached
+from thidua.contracts.topics.evidence import EvidenceStoredV2 as EvidenceStored
+from thidua.contracts.topics.honours import HonourRulesSetV2 as HonourRulesSet
+from thidua.contracts.topics.honours import HonoursDecidedV2 as HonoursDecided
+from thidua.contracts.topics.inspections import (
     InspectionPlanned,
     InspectionRecorded,
     ShortcomingMended,
 )
-from thidua.contracts._topics.keys import (
+from thidua.contracts.topics.keys import (
     AccessGranted,
     AccessRevoked,
     InvitationAccepted,
@@ -62,19 +65,19 @@ from thidua.contracts._topics.keys import (
     ReadTokenIssued,
     ReadTokenRevoked,
 )
-from thidua.contracts._topics.keys import KeyRegisteredV2 as KeyRegistered
-from thidua.contracts._topics.log import ClockAdvanced, ClockCorrected, LogOpened, LogRestored
-from thidua.contracts._topics.log import JudgeActivatedV2 as JudgeActivated
-from thidua.contracts._topics.movement import (
+from thidua.contracts.topics.keys import KeyRegisteredV2 as KeyRegistered
+from thidua.contracts.topics.log import ClockAdvanced, ClockCorrected, LogOpened, LogRestored
+from thidua.contracts.topics.log import JudgeActivatedV2 as JudgeActivated
+from thidua.contracts.topics.movement import (
     ExampleAdopted,
     ExampleFollowed,
     ExampleReported,
     MovementApproved,
     MovementLaunched,
 )
-from thidua.contracts._topics.nominations import EligibilityDeterminedV2 as EligibilityDetermined
-from thidua.contracts._topics.nominations import NominationSubmitted, StateTitleProposed
-from thidua.contracts._topics.officers import (
+from thidua.contracts.topics.nominations import EligibilityDeterminedV2 as EligibilityDetermined
+from thidua.contracts.topics.nominations import NominationSubmitted, StateTitleProposed
+from thidua.contracts.topics.officers import (
     ChairElected,
     DeputyElected,
     OfficerCarriedOver,
@@ -84,7 +87,7 @@ from thidua.contracts._topics.officers import (
     OfficerTermEnded,
     RecognitionRefused,
 )
-from thidua.contracts._topics.pledge import (
+from thidua.contracts.topics.pledge import (
     PledgeConcluded,
     PledgeContinued,
     PledgeDeclined,
@@ -93,17 +96,17 @@ from thidua.contracts._topics.pledge import (
     PledgeSent,
     PledgeSigned,
 )
-from thidua.contracts._topics.pledge import PledgeDraftedV3 as PledgeDrafted
-from thidua.contracts._topics.pledge import TargetResultReportedV2 as TargetResultReported
-from thidua.contracts._topics.pledge import TargetRevisedV2 as TargetRevised
-from thidua.contracts._topics.recording import (
+from thidua.contracts.topics.pledge import PledgeDraftedV3 as PledgeDrafted
+from thidua.contracts.topics.pledge import TargetResultReportedV2 as TargetResultReported
+from thidua.contracts.topics.pledge import TargetRevisedV2 as TargetRevised
+from thidua.contracts.topics.recording import (
     DisputeAnswered,
     RecordConfirmed,
     RecordDisputed,
     RecordingEnded,
     RecordingGranted,
 )
-from thidua.contracts._topics.registry import (
+from thidua.contracts.topics.registry import (
     AuthorityEstablished,
     ClusterFormed,
     ClusterOrganised,
@@ -119,22 +122,22 @@ from thidua.contracts._topics.registry import (
     UnitShared,
     UnitSplit,
 )
-from thidua.contracts._topics.registry import AwardImportedV2 as AwardImported
-from thidua.contracts._topics.registry import UnitRegisteredV2 as UnitRegistered
-from thidua.contracts._topics.registry import UnitRenamedV2 as UnitRenamed
-from thidua.contracts._topics.reports import PeriodReportedV2 as PeriodReported
-from thidua.contracts._topics.reports import ReportSubmittedV3 as ReportSubmitted
-from thidua.contracts._topics.reports import ReportWithdrawn
-from thidua.contracts._topics.rulebook import (
+from thidua.contracts.topics.registry import AwardImportedV2 as AwardImported
+from thidua.contracts.topics.registry import UnitRegisteredV2 as UnitRegistered
+from thidua.contracts.topics.registry import UnitRenamedV2 as UnitRenamed
+from thidua.contracts.topics.reports import PeriodReportedV2 as PeriodReported
+from thidua.contracts.topics.reports import ReportSubmittedV3 as ReportSubmitted
+from thidua.contracts.topics.reports import ReportWithdrawn
+from thidua.contracts.topics.rulebook import (
     BaseSalarySet,
     DeadlineExtended,
     DossierRequirementsSet,
     ExtensionCancelled,
 )
-from thidua.contracts._topics.rulebook import CalendarPublishedV2 as CalendarPublished
-from thidua.contracts._topics.rulebook import RegulationIssuedV4 as RegulationIssued
-from thidua.contracts._topics.rulebook import RulebookAdoptedV5 as RulebookAdopted
-from thidua.contracts._topics.scoring import (
+from thidua.contracts.topics.rulebook import CalendarPublishedV2 as CalendarPublished
+from thidua.contracts.topics.rulebook import RegulationIssuedV4 as RegulationIssued
+from thidua.contracts.topics.rulebook import RulebookAdoptedV5 as RulebookAdopted
+from thidua.contracts.topics.scoring import (
     AdjustmentProtested,
     BonusApproved,
     BonusClaimed,
@@ -145,14 +148,14 @@ from thidua.contracts._topics.scoring import (
     ScoresAgreed,
     ScoringClosed,
 )
-from thidua.contracts._topics.scoring import CrossCheckRecordedV3 as CrossCheckRecorded
-from thidua.contracts._topics.scoring import ProtestResolvedV2 as ProtestResolved
-from thidua.contracts._topics.scoring import RankingConsolidatedV3 as RankingConsolidated
-from thidua.contracts._topics.scoring import ScoreCorrectedV4 as ScoreCorrected
-from thidua.contracts._topics.scoring import ScoreProtestedV3 as ScoreProtested
-from thidua.contracts._topics.scoring import ScoreReviewedV2 as ScoreReviewed
-from thidua.contracts._topics.scoring import ScoreSheetSubmittedV3 as ScoreSheetSubmitted
-from thidua.contracts._topics.secret_ballots import (
+from thidua.contracts.topics.scoring import CrossCheckRecordedV3 as CrossCheckRecorded
+from thidua.contracts.topics.scoring import ProtestResolvedV2 as ProtestResolved
+from thidua.contracts.topics.scoring import RankingConsolidatedV3 as RankingConsolidated
+from thidua.contracts.topics.scoring import ScoreCorrectedV4 as ScoreCorrected
+from thidua.contracts.topics.scoring import ScoreProtestedV3 as ScoreProtested
+from thidua.contracts.topics.scoring import ScoreReviewedV2 as ScoreReviewed
+from thidua.contracts.topics.scoring import ScoreSheetSubmittedV3 as ScoreSheetSubmitted
+from thidua.contracts.topics.secret_ballots import (
     CredentialRegistered,
     ElectionDrafted,
     ElectionFixed,
@@ -169,9 +172,9 @@ from thidua.contracts._topics.secret_ballots import (
     TrusteePublished,
     TrusteeSharesSealed,
 )
-from thidua.contracts._topics.takedowns import FileTakenDown, PersonalDataErased, TextWithheld
-from thidua.contracts._topics.typing_errors import TypingErrorConfirmed, TypingErrorStated
-from thidua.contracts._topics.voting import (
+from thidua.contracts.topics.takedowns import FileTakenDown, PersonalDataErased, TextWithheld
+from thidua.contracts.topics.typing_errors import TypingErrorConfirmed, TypingErrorStated
+from thidua.contracts.topics.voting import (
     BallotClosed,
     BallotExtended,
     BallotOpened,
@@ -198,7 +201,7 @@ from thidua.contracts._topics.voting import (
     VoteRecorded,
     WrittenOpinionReceived,
 )
-from thidua.contracts._topics.year import (
+from thidua.contracts.topics.year import (
     CycleClosed,
     CycleOpened,
     ExceptionGranted,
@@ -207,9 +210,6 @@ from thidua.contracts._topics.year import (
     SuspensionLifted,
     UnitSuspended,
 )
-from thidua.contracts.ballots import BallotEventWithdrawn
-from thidua.contracts.base import EvidenceV3 as Evidence
-from thidua.contracts.pledges import PledgeEventWithdrawn
 from thidua.contracts.units import CycleEventWithdrawn, RegistryEventWithdrawn
 
 __all__ = [

@@ -14,10 +14,10 @@ import zlib
 from contextlib import ExitStack, contextmanager, suppress
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import both, concat
-from thidua._os_errors import os_reason
 from thidua.errors import RetryError, StopError
+from thidua.language import both, concat
 from thidua.operating_system import locked, open_private, sync_folder
+from thidua.os_errors import os_reason
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,15 +16,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from faststream.redis import RedisBroker
 
-from thidua._cancellation import cancel_until_done
-from thidua._event_stream import EventStream
-from thidua._language import both
-from thidua._threads import settle, wait_for_thread
-from thidua.client._cursor_file import CursorFile
+from thidua.cancellation import cancel_until_done
 from thidua.client.client_proof import ClientProof
+from thidua.client.cursor_file import CursorFile
 from thidua.client.feed import Feed, FeedEvent, FeedRequestError, GapFiller, HistoryLostError
 from thidua.client.publisher_client import pauses
 from thidua.errors import StopError
+from thidua.event_stream import EventStream
+from thidua.language import both
+from thidua.threads import settle, wait_for_thread
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

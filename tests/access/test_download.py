@@ -6,10 +6,10 @@ from typer.testing import CliRunner
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
 from thidua.cli.app import app
-from thidua.client._access import read_token_digest
+from thidua.client.access import read_token_digest
 from thidua.client.identity import read_key
 from thidua.contracts import units as u
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
 

@@ -12,11 +12,11 @@ from services.access.credentials import Credentials
 from services.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.access.readers import KeyDirectory, Reader, identify_reader
 from services.access.statements import check_statement
-from thidua.client._access import MAX_SESSION_SECONDS, SESSION_TYPE, read_token_digest
+from thidua.client.access import MAX_SESSION_SECONDS, SESSION_TYPE, read_token_digest
 from thidua.client.evidence import RequestStatement
 from thidua.client.identity import Identity, UnsetError
 from thidua.contracts import SERVICES
-from thidua.deciding._read_tokens import ReadToken
+from thidua.deciding.read_tokens import ReadToken
 from thidua.deciding.registry import Invitation, Key, Registry
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, parse_jws, sign

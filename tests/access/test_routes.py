@@ -34,7 +34,7 @@ from tests.door.stack import (
 from tests.support.clock import unix_time
 from tests.support.empty_read_models import start_projector
 from thidua.audit.authentic import Authenticity
-from thidua.client._access import is_challenge, read_token_digest
+from thidua.client.access import is_challenge, read_token_digest
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
 from thidua.contracts import units as u
 from thidua.service.whole_log import SealedSite

@@ -14,8 +14,8 @@ from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
-from thidua.deciding._rule_versions import SERVICE_KEYS_IRREVOCABLE_SINCE
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.rule_versions import SERVICE_KEYS_IRREVOCABLE_SINCE
 from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey, possession_proof
 

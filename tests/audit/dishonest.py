@@ -16,11 +16,11 @@ from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from tests.support.paths import SEED
-from thidua.audit._review import PublisherEvidence
 from thidua.audit.authentic import Authenticity
+from thidua.audit.review import PublisherEvidence
 from thidua.audit.verifying import Task, verify
-from thidua.client._receipt_files import KeptReceipts, sign_arrivals
 from thidua.client.door_client import Publisher
+from thidua.client.receipt_files import KeptReceipts, sign_arrivals
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import SERVICES

@@ -20,7 +20,7 @@ from tests.support.empty_read_models import start_projector
 from thidua.audit.verified_archive import hold
 from thidua.audit.verifying import policy_in
 from thidua.cli.app import OWN, app
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 
 def reading_commands():

@@ -3,7 +3,7 @@
 from lxml import html
 
 import thidua
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 
 def parts(report):

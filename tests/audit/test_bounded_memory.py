@@ -11,11 +11,11 @@ from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain.evidence import EventWithDocumentToSign
 from tests.support.paths import SEED
 from tests.support.played import played
-from thidua._temporary import TemporaryFileError, temporary_folder
-from thidua.audit import _spilling_fold, rejudging
-from thidua.audit._compact_ids import CompactIds
-from thidua.deciding._steps import Step
+from thidua.audit import rejudging, spilling_fold
+from thidua.audit.compact_ids import CompactIds
+from thidua.deciding.steps import Step
 from thidua.log import read_entry
+from thidua.temporary import TemporaryFileError, temporary_folder
 from thidua.tlog.tiles import TileFolder
 
 
@@ -27,8 +27,8 @@ def replay(founding, entries):
 
 def spill_at_once(monkeypatch):
     monkeypatch.setattr(rejudging, "SWEEP_INTERVAL", 1)
-    monkeypatch.setattr(_spilling_fold, "OPEN_CYCLE_SWEEPS", 0)
-    monkeypatch.setattr(_spilling_fold, "CACHE_BYTES", 0)
+    monkeypatch.setattr(spilling_fold, "OPEN_CYCLE_SWEEPS", 0)
+    monkeypatch.setattr(spilling_fold, "CACHE_BYTES", 0)
 
 
 @pytest.mark.parametrize("scenario", [SEED, SEED.with_name("cum-tinh.jsonl")], ids=["seed", "tinh"])
@@ -61,7 +61,7 @@ def test_a_linked_list_longer_than_the_recursion_limit_is_spilled_whole(new_node
     events = None
     for number in range(5000):
         events = new_node(str(number), events)
-    states = _spilling_fold._SpilledStates()
+    states = spilling_fold._SpilledStates()
     states.store("cycle", events)
     node, numbers = states["cycle"], []
     while node is not None:

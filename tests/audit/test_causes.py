@@ -23,11 +23,11 @@ from tests.audit.both_verifiers import (
 from tests.audit.copies import Copy
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
 from tests.audit.resending import play
-from thidua._language import Language, in_language
 from thidua.audit.authentic import Authenticity
 from thidua.audit.checks import Verdict
 from thidua.audit.verifying import Task, verify
 from thidua.client.door_client import Publisher
+from thidua.language import Language, in_language
 
 pytestmark = pytest.mark.foreign
 DROPPED = "Sở VHTTDL Sơn La's vote of 21 November 2020 was received but is not in the log"

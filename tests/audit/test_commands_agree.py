@@ -7,7 +7,7 @@ import pytest
 from tests.audit.commands import APP, RUN
 from tests.released.opened import unpacked
 from thidua.audit.verifying import policy_in
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 CYCLE = "BVHTTDL/BGPB/2020"
 ARGUMENTS = {

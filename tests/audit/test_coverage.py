@@ -10,11 +10,11 @@ import pytest
 from tests.audit.attacks import before_vote
 from tests.audit.both_verifiers import Report, both_verifiers
 from tests.audit.dishonest import HonestYear, payload
-from thidua._language import Language, in_language
-from thidua.audit._review import PublisherEvidence
+from thidua.audit.review import PublisherEvidence
 from thidua.audit.verifying import Task, verify
 from thidua.cli.verify import _report_answer_first, report
-from thidua.client._receipt_files import ReceiptFileError, read_receipt_files
+from thidua.client.receipt_files import ReceiptFileError, read_receipt_files
+from thidua.language import Language, in_language
 from thidua.tlog.policy import write_policy
 
 pytestmark = pytest.mark.foreign

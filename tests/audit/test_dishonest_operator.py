@@ -41,17 +41,17 @@ from tests.audit.attacks import (
 )
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
 from tests.audit.sealed import sealed
-from thidua.audit._caveats import MAX_LISTED, Caveat, CaveatList, Severity
+from thidua.audit.caveats import MAX_LISTED, Caveat, CaveatList, Severity
 from thidua.audit.checks import Verdict
 from thidua.audit.verifying import Task, verify
 from thidua.cli import receipts
-from thidua.cli._archive_source import TrustAnchor
+from thidua.cli.archive_source import TrustAnchor
 from thidua.cli.verify import verify_folder
-from thidua.client._receipt_files import countersign
+from thidua.client.receipt_files import countersign
 from thidua.clock import format_ms, to_ms
 from thidua.deciding.batch import InboxItem, read_item
 from thidua.signing import Algorithm, SigningKey, parse_jws
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import COSIGNATURE, NoteSigner, read_checkpoint
 from thidua.tlog.policy import write_policy
 from thidua.tlog.tiles import CHECKPOINT, TileFolder

@@ -15,11 +15,11 @@ from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.support.paths import THREE
 from tests.support.played import played
-from thidua._language import Language
 from thidua.audit.verified_archive import hold
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.language import Language
 from thidua.log.entry import read_entry
 from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.tlog.merkle import included, leaf_hash

@@ -25,12 +25,12 @@ from tests.audit.changed_years import (
     until,
 )
 from tests.support.played import played, with_lines
-from thidua._language import Language
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TieStepV2
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.language import Language
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 TIE = "LCA and LCH both have 98.5 points; LCA is ahead by points before bonus and minus: LCA 97.0, LCH 96.5"
 STEPS = {

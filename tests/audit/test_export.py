@@ -24,7 +24,7 @@ from thidua.contracts import units as u
 from thidua.excel.container import unpacked
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 SECRET = "Liên hệ số máy 0900000001"
 

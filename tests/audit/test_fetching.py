@@ -11,12 +11,12 @@ import typer
 
 from tests.audit.signed_log import SignedLog, signed_log
 from thidua.atomic_files import write_whole
-from thidua.audit import _download
+from thidua.audit import download
 from thidua.audit.fetching import ArchiveAwayError, fetch
-from thidua.cli._archive_source import exit_on_archive_error
+from thidua.cli.archive_source import exit_on_archive_error
 from thidua.custody.verified_log import events_in, held_log
-from thidua.tlog._key_fingerprint import write_log_key
 from thidua.tlog.faults import ArchiveFaultError
+from thidua.tlog.key_fingerprint import write_log_key
 from thidua.tlog.notes import unsigned
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.policy import Policy, write_policy
@@ -110,7 +110,7 @@ def test_a_copy_of_a_site_that_gave_up_a_partial_bundle_takes_the_full_one(
 
 
 def test_an_interrupted_first_download_keeps_the_stored_bundles(kept, tmp_path, monkeypatch):
-    monkeypatch.setattr(_download, "_WRITE_BATCH", WIDTH)
+    monkeypatch.setattr(download, "_WRITE_BATCH", WIDTH)
     last = f"tile/entries/001.p/{len(kept.log.entries) - WIDTH}"
     kept.site.instead[last] = None
     with pytest.raises(ArchiveAwayError):
@@ -130,7 +130,7 @@ def test_a_download_waits_for_a_busy_server_as_long_as_it_asks(kept, tmp_path):
             return busy.pop(0)
         return kept.site.handle_request(request)
 
-    with _download.connect(URL, httpx.MockTransport(respond), sleep=pauses.append) as remote:
+    with download.connect(URL, httpx.MockTransport(respond), sleep=pauses.append) as remote:
         assert remote.copy_log(tmp_path / "copy", kept.policy) == len(kept.log.entries)
     assert pauses == [0.5, 7]
 
@@ -146,7 +146,7 @@ def test_a_download_gives_up_on_a_server_that_stays_busy(status, retry_after, ex
     pauses = []
 
     with (
-        _download.connect(URL, site, sleep=pauses.append) as remote,
+        download.connect(URL, site, sleep=pauses.append) as remote,
         pytest.raises(ArchiveAwayError, match=f"HTTP {status}"),
     ):
         remote.claimed_policy()
@@ -156,7 +156,7 @@ def test_a_download_gives_up_on_a_server_that_stays_busy(status, retry_after, ex
 def test_a_listing_cannot_name_a_file_outside_the_copy(kept, tmp_path):
     names = ["../escaped", "checkpoints/../../escaped", "checkpoints/000000000001/../../../escaped"]
     kept.site.instead[""] = "\n".join([CHECKPOINT, *names, ""]).encode()
-    with _download.connect(URL, kept.site) as remote:
+    with download.connect(URL, kept.site) as remote:
         remote.copy_notes(tmp_path / "copy", 10)
     assert kept.site.asked == [""]
 
@@ -218,7 +218,7 @@ def test_a_gateways_answer_is_never_taken_for_a_file_or_for_its_absence(
         return kept.site.handle_request(request)
 
     def copy():
-        with exit_on_archive_error(), _download.connect(URL, httpx.MockTransport(respond)) as site:
+        with exit_on_archive_error(), download.connect(URL, httpx.MockTransport(respond)) as site:
             site.copy_notes(
                 tmp_path / "copy", site.copy_log(tmp_path / "copy", site.claimed_policy())
             )

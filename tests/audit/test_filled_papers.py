@@ -21,8 +21,8 @@ from services.reporting.projections.year.cycles import all_cycles
 from services.tools.auditing.rebuilding import PaperFinder
 from tests.snapshots.log import Log
 from tests.snapshots.steps import read_steps
-from thidua.audit._paper_differences import side_by_side
-from thidua.audit._paper_files import read_content
+from thidua.audit.paper_differences import side_by_side
+from thidua.audit.paper_files import read_content
 from thidua.excel.container import unpacked
 from thidua.tlog.notes import unsigned
 

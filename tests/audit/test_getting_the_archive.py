@@ -19,8 +19,8 @@ from tests.audit.served_archive import site
 from tests.audit.zipped import repacked_zip, served_zip
 from thidua.audit.authentic import Authenticity
 from thidua.cli.app import app
-from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint
 from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.key_fingerprint import LOG_KEY, key_fingerprint
 from thidua.tlog.policy import read_policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, KEPT, bundle_path
 

@@ -7,9 +7,9 @@ from services.tools.auditing import corrections, exporting
 from tests.audit.changed_years import CYCLE
 from tests.audit.commands import APP
 from thidua.audit import secret_ballots
-from thidua.audit._power_review import PowerReview
+from thidua.audit.power_review import PowerReview
 from thidua.cli.app import OWN, app
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from tests.audit.attacks import declare_restore
 from tests.audit.copies import Copy
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, at, payload
 from tests.audit.resending import before, play, publish, restore_to_before
-from thidua.audit._repair.results import Results
+from thidua.audit.repair.results import Results
 from thidua.cli.verify import verify_folder
 from thidua.client.door_client import Publisher
 from thidua.tlog.policy import write_policy

@@ -9,12 +9,12 @@ from multiprocessing import get_context
 import pytest
 from typer.testing import CliRunner
 
-from thidua._worker_pools import WorkerLostError
 from thidua.audit import workers
 from thidua.audit.secret_ballots import Telling
 from thidua.cli.app import app
 from thidua.tlog.policy import write_policy
 from thidua.voting import checking
+from thidua.worker_pools import WorkerLostError
 
 
 def dying_pool(*_, **__):

@@ -11,8 +11,8 @@ from tests.audit.both_verifiers import Report
 from tests.audit.dishonest import HonestYear, Operator, at
 from tests.audit.held_papers import download
 from tests.support.paths import ROOT
-from thidua.audit._paper_files import read_papers
-from thidua.audit._review import PublisherEvidence
+from thidua.audit.paper_files import read_papers
+from thidua.audit.review import PublisherEvidence
 from thidua.audit.verified_archive import hold
 from thidua.audit.verifying import Task, verify
 from thidua.tlog.policy import write_policy

@@ -13,8 +13,8 @@ from services.portal.core.documents.provenance import Provenance
 from services.portal.core.documents.word import to_word
 from services.portal.core.documents.workbook import to_workbook
 from services.tools.auditing.paper_blanks import BlankSearch
-from thidua.audit._paper_differences import side_by_side
-from thidua.audit._paper_files import read_content
+from thidua.audit.paper_differences import side_by_side
+from thidua.audit.paper_files import read_content
 from thidua.excel.container import unpacked
 from thidua.tlog.notes import unsigned
 

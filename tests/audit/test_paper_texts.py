@@ -13,11 +13,11 @@ from services.portal.core.documents.certificates import Printing, calibration_fi
 from services.portal.core.documents.details import Details
 from tests.audit.commands import APP
 from tests.audit.held_papers import download, edited, with_part
-from thidua.audit._paper_files import read_papers
+from thidua.audit.paper_files import read_papers
 from thidua.audit.verified_archive import hold
 from thidua.cli.app import app
 from thidua.excel.container import MAX_FILE, unpacked
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 BODY = "word/document.xml"
 PICTURE = "word/media/image1.png"

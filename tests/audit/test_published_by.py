@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.fingerprint import projection_versions
-from thidua.audit._verdict import verdict_paragraphs
 from thidua.audit.checks import Verdict
+from thidua.audit.verdict import verdict_paragraphs
 from thidua.tlog import prints
 from thidua.tlog.prints import releases
 

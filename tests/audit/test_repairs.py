@@ -12,14 +12,14 @@ from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, at, payload
 from tests.audit.resending import before, play, publish, restore_to_before
 from tests.tools.serve.running import succeeded, thidua
-from thidua._language import Language, in_language
-from thidua.audit._repair.comparison import SKIPPED, UNORDERED
-from thidua.audit._review import PublisherEvidence
-from thidua.audit._verdict import format_verdict
+from thidua.audit.repair.comparison import SKIPPED, UNORDERED
+from thidua.audit.review import PublisherEvidence
+from thidua.audit.verdict import format_verdict
 from thidua.audit.verifying import Task, verify
-from thidua.client._receipt_files import KeptReceipts
 from thidua.client.door_client import Publisher
+from thidua.client.receipt_files import KeptReceipts
 from thidua.contracts import ballots, pledges, secret_ballots
+from thidua.language import Language, in_language
 from thidua.tlog.policy import write_policy
 
 pytestmark = pytest.mark.foreign

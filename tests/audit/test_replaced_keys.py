@@ -22,15 +22,15 @@ from tests.audit.stopped_host import Host, new_host
 from tests.audit.zipped import served_zip
 from tests.released.opened import RELEASED, unpacked
 from thidua.audit.verifying import Task, verify
-from thidua.cli._archive_source import TrustAnchor, copy_archive, open_archive
+from thidua.cli.archive_source import TrustAnchor, copy_archive, open_archive
 from thidua.signing import Algorithm, SigningKey
-from thidua.tlog._key_fingerprint import (
+from thidua.tlog.faults import ArchiveFaultError
+from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.key_fingerprint import (
     MistypedFingerprintError,
     OtherKeysError,
     parse_key_fingerprint,
 )
-from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import COSIGNATURE, NoteSigner, unsigned
 from thidua.tlog.policy import write_policy
 from thidua.tlog.tiles import KEPT, kept_path

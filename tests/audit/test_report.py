@@ -18,7 +18,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.excel.container import unpacked
-from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
+from thidua.tlog.key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
 from thidua.tlog.notes import unsigned
 
 REASON = "Số liệu <script>chưa</script> có xác nhận"

@@ -11,11 +11,11 @@ from tests.audit.copies import Copy
 from tests.audit.served_archive import site
 from tests.audit.stopped_host import new_host
 from thidua import audit_log
-from thidua.cli._ballot_trust import NewFingerprintNeededError
 from thidua.cli.answers import Exit, exit_of, identity
+from thidua.cli.ballot_trust import NewFingerprintNeededError
 from thidua.cli.custody import read_log
 from thidua.signing import Algorithm, SigningKey
-from thidua.tlog._key_fingerprint import OtherKeysError
+from thidua.tlog.key_fingerprint import OtherKeysError
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import read_policy, write_policy
 

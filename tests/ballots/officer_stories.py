@@ -6,8 +6,8 @@ from tests.ballots.conference_2020 import organised
 from tests.ballots.year_2020 import CYCLE, MINISTRY, code_of, initial_story
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.deciding._officers import officers_on
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.officers import officers_on
 
 AT = "2020-11-21 12:00"
 TODAY = date(2020, 11, 21)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from services.portal.core.desk.request_context import ROOT
 from tests.bench.page_scripts import script_constant
 from tests.support.paths import ROOT as REPOSITORY
-from thidua.client._access import ACCESS_HEADER
+from thidua.client.access import ACCESS_HEADER
 from thidua.client.door_client import JOSE
 from thidua.deciding.log_index import ChainHead
 

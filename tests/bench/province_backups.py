@@ -33,7 +33,7 @@ from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts.units import UnitRegisteredV2
 from thidua.deciding.genesis import first_entries
-from thidua.service._bucket import BucketAddress
+from thidua.service.bucket import BucketAddress
 from thidua.signing import Algorithm
 from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner

@@ -23,7 +23,7 @@ from services.tools.operations.redis_access import grant
 from services.tools.operations.status import parked_list
 from services.tools.serve.commands import serve
 from tests.deploy.stack import DEPLOY, IN_VOLUMES, variables
-from thidua.cli._terminal import LANGUAGE_VARIABLE
+from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.service.app import ServiceSettings
 from thidua.service.settings import Settings
 

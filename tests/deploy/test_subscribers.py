@@ -25,9 +25,9 @@ from tests.archive.growing_log import adjustment, growing_log
 from tests.docs.markdown_pages import blocks
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import year_2020
-from thidua._event_stream import EventStream
 from thidua.cli import events
 from thidua.client.feed import Feed, FeedFilter
+from thidua.event_stream import EventStream
 from thidua.log import Names
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.service.stream_reader import new_client

@@ -14,7 +14,7 @@ from cryptography import x509
 
 from tests.deploy.stack import DEPLOY
 from tests.support.certificates import issued
-from thidua._release import development_warning
+from thidua.release import development_warning
 
 if TYPE_CHECKING:
     from pathlib import Path

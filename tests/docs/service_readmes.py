@@ -9,8 +9,8 @@ from pathlib import Path
 
 from services.reporting.projections import ALL
 from thidua.contracts import CONTRACTS, SERVICES
-from thidua.contracts._declared import BY_WORD
 from thidua.contracts.base import DerivedEventData
+from thidua.contracts.declared import BY_WORD
 from thidua.contracts.withdrawal import Withdrawal
 
 FOLDER = Path(__file__).parents[2] / "services"

@@ -14,11 +14,11 @@ from services.door.redis_streams import PublisherStreams
 from services.pledges.domain import JUDGE as PLEDGES
 from services.tools.operations.founding.new_log import write_genesis_entries
 from services.units.domain import JUDGE as UNITS
-from thidua.audit._review import PublisherEvidence
 from thidua.audit.authentic import Authenticity
 from thidua.audit.checks import Verdict
+from thidua.audit.review import PublisherEvidence
 from thidua.audit.verifying import Task, verify
-from thidua.client._receipt_files import read_receipt_files, sign_arrivals
+from thidua.client.receipt_files import read_receipt_files, sign_arrivals
 from thidua.client.receipts import DOOR_KID
 from thidua.clock import format_ms, parse_rfc3339, to_ms
 from thidua.contracts import service_of

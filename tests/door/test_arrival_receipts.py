@@ -9,10 +9,10 @@ import httpx
 import pytest
 
 from tests.door.stack import AUTHORITY, UNIT_REGISTERED, payload_of, running_service, running_stack
-from thidua.client._receipt_files import KeptReceipts
 from thidua.client.door_client import DoorClient
 from thidua.client.outbox import Outbox, State
 from thidua.client.publisher_client import PublisherClient
+from thidua.client.receipt_files import KeptReceipts
 from thidua.clock import format_ms
 from thidua.signing import parse_jws
 

@@ -11,7 +11,7 @@ from tests.door.bad_input import ROWS, SECRET, Row, keys_with, opened
 from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, running_stack
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import parse_jws, sign
-from thidua.signing._trial import TRIAL_TYP, with_event_header
+from thidua.signing.trial import TRIAL_TYP, with_event_header
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -13,8 +13,8 @@ from tests.audit.signed_log import ORIGIN, signed_log
 from tests.support.sentinels import replicated_redis
 from thidua.client.receipts import hash_in
 from thidua.log import Names
-from thidua.log._replication import NotReplicatedError, ReplicatedRedis
 from thidua.log.redis_log import RedisLog
+from thidua.log.replication import NotReplicatedError, ReplicatedRedis
 from thidua.refusals import Code
 from thidua.service.stream_reader import new_client
 from thidua.testing.servers import own_redis, redis_binary

@@ -20,7 +20,7 @@ from tests.support.clock import real_now, unix_time
 from thidua.client.evidence import RequestStatement, say
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.service._optional_settings import create_without_invalid_features
+from thidua.service.optional_settings import create_without_invalid_features
 from thidua.signing import Algorithm, SigningKey
 
 ORIGIN = "sandbox/test/p0"

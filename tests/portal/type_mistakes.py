@@ -9,7 +9,7 @@ from services.pledges import queries as pledges
 from services.portal.core.ledger.ledger import Ledger
 from services.portal.core.workspace.editor import YearEditor
 from services.units import queries as units
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import ReportSubmittedV3
 
 

@@ -35,15 +35,15 @@ from tests.publishers.whole_site import CYCLE, members_only_site
 from tests.support.clock import LAST_YEAR
 from tests.support.command_tree import commands, options
 from tests.system.one_unit import AUTHORITY, ORIGIN
-from thidua.audit import _download
-from thidua.cli import _join, app, evidence
+from thidua.audit import download
+from thidua.cli import app, evidence, join
 from thidua.client.key_request import KeyRequest
 from thidua.client.uploads import EvidenceClient
 from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
 from thidua.tlog import prints
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 pytestmark = pytest.mark.system
 
@@ -268,8 +268,8 @@ def user(site, gateway, tmp_path, monkeypatch, capsys):
     for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME"):
         monkeypatch.setenv(name, str(tmp_path))
     # Transfers give up at once, instead of retrying for minutes.
-    monkeypatch.setattr(_join, "_POLL_SECONDS", 0.05)
-    monkeypatch.setattr(_download, "connect", partial(_download.connect, sleep=lambda _: None))
+    monkeypatch.setattr(join, "_POLL_SECONDS", 0.05)
+    monkeypatch.setattr(download, "connect", partial(download.connect, sleep=lambda _: None))
     monkeypatch.setattr(evidence, "EvidenceClient", ImpatientClient)
     # An operator's command signs with the root key too.
     site.authority.heads["units"] = site.door.head(site.founding.root_kid, "units")

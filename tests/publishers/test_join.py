@@ -17,9 +17,9 @@ import thidua
 from services.tools.runtime.proxy import serve_proxy
 from tests.publishers.whole_site import CYCLE, WholeSite, members_only_site
 from tests.system.one_unit import AUTHORITY, ORIGIN
-from thidua.cli import _join, app
-from thidua.client._invitation_link import InvitationLink
+from thidua.cli import app, join
 from thidua.client.identity import find_identity
+from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.service.embedded_redis import free_port
@@ -75,7 +75,7 @@ def run(site, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path / "work")
     for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME"):
         monkeypatch.setenv(name, str(tmp_path))
-    monkeypatch.setattr(_join, "_POLL_SECONDS", 0.05)
+    monkeypatch.setattr(join, "_POLL_SECONDS", 0.05)
     site.fault = ""
 
     def run_command(*words, code=0, stdin=""):

@@ -14,7 +14,7 @@ from tests.audit.every_command import audit_with_every_command
 from tests.support.paths import ROOT
 from tests.tools.serve.running import Served
 from thidua import events
-from thidua.client._access import read_token_digest
+from thidua.client.access import read_token_digest
 from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system

@@ -7,8 +7,8 @@ import httpx
 from services.tools.scenarios.format import read_scenario
 from tests.support.paths import SEED
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
-from thidua.client._invitation import Link
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.invitation import Link
+from thidua.client.invitation_link import InvitationLink
 from thidua.signing import possession_proof
 from thidua.testing.waiting import wait_until
 

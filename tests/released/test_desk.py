@@ -17,15 +17,15 @@ from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
 from tests.released.resumed_desk import ResumedDesk, policy_of
 from tests.released.write_cursor import deliver_until
-from thidua.audit._honours import read_workbook
 from thidua.audit.checks import Verdict
+from thidua.audit.honours import read_workbook
 from thidua.audit.verifying import Task, verify
 from thidua.client.door_client import Publisher
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
-from thidua.tlog._key_fingerprint import read_claimed_policy
+from thidua.tlog.key_fingerprint import read_claimed_policy
 
 # New events must arrive after the recorded ones, which may be later than the fixed date.
 pytestmark = pytest.mark.real_clock

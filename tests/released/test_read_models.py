@@ -14,9 +14,9 @@ from services.reporting.fingerprint import projection_versions
 from services.reporting.releases import RELEASES_FILE, last_releases_json, release_versions_json
 from tests.released.frozen import listed_name
 from tests.released.opened import FROZEN, unpacked
-from thidua.tlog._release_ranges import last_releases
 from thidua.tlog.policy import read_policy
 from thidua.tlog.prints import FOLDER, read_prints, releases
+from thidua.tlog.release_ranges import last_releases
 
 pytestmark = pytest.mark.system
 

@@ -16,7 +16,7 @@ from tests.portal.features.workspace.office import (
     day,
     new_cluster,
 )
-from thidua.tlog._key_fingerprint import read_claimed_policy
+from thidua.tlog.key_fingerprint import read_claimed_policy
 from thidua.tlog.policy import write_policy
 
 RECORDED = RANKED | {

@@ -26,7 +26,7 @@ from tests.units.rulebook.regulations import extension, regulation
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts._pass_fail import PASS_FAIL
+from thidua.contracts.pass_fail import PASS_FAIL
 
 pytestmark = pytest.mark.slow
 

@@ -9,7 +9,7 @@ from tests.rules.recording import MARCH, MINISTRY, NOW, PAPER, UNITS, granted_ye
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
-from thidua.deciding._key_offices import units_in_year
+from thidua.deciding.key_offices import units_in_year
 from thidua.testing.story import local
 
 OLD = "BVHTTDL/cu"

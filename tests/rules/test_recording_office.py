@@ -8,8 +8,8 @@ from tests.rules.recording import MINISTRY, NOW, REASON, REPORT, SCAN, granted_y
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.base import Evidence
-from thidua.deciding._key_offices import units_of_office
-from thidua.deciding._same_name import is_same_name
+from thidua.deciding.key_offices import units_of_office
+from thidua.deciding.same_name import is_same_name
 
 AUTHORITY = "BVHTTDL"
 STORED = u.EvidenceStored(unit=AUTHORITY, evidence=Evidence(sha256=SCAN, bytes=10, name="a.pdf"))

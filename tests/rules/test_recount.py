@@ -28,8 +28,8 @@ from thidua.contracts.base import Share
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Deadlines, TieRule
 from thidua.deciding import Recorded, Refused
-from thidua.deciding._awards import reward_amount
-from thidua.deciding._opaque_state import OpaqueState
+from thidua.deciding.awards import reward_amount
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.testing.story import local
 
 MET, FILE = "2020-11-21 12:00", "a" * 64

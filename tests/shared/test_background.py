@@ -9,7 +9,7 @@ import structlog
 from structlog.testing import capture_logs
 
 from thidua.service import logs
-from thidua.service._background import (
+from thidua.service.background import (
     ACTIVE_SECONDS,
     FAILING_SECONDS,
     PATIENCE_SECONDS,

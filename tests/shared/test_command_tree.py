@@ -15,10 +15,10 @@ from typer.main import get_command
 from typer.testing import CliRunner
 
 from tests.support.languages import assert_only
-from thidua._language import Language, in_language
-from thidua.cli._help import SECTIONS, description_of, parameter_descriptions
 from thidua.cli.app import OWN, _build_command_tree, _build_help_only_app, app
+from thidua.cli.help import SECTIONS, description_of, parameter_descriptions
 from thidua.deciding.judge_versions import NEWEST
+from thidua.language import Language, in_language
 
 pytestmark = pytest.mark.slow
 

@@ -7,16 +7,16 @@ import pytest
 
 from services.tools.auditing.papers import read_details
 from services.tools.scenarios.format import read_scenario
-from thidua._given_files import read_file, read_stream
 from thidua.audit.disclosed import bring
 from thidua.audit.verifying import policy_in
 from thidua.cli.custody import read_document
 from thidua.cli.events import _read_events
 from thidua.cli.receipts import token_in
-from thidua.client._receipt_files import _read_lines
 from thidua.client.client_proof import read_token
+from thidua.client.receipt_files import _read_lines
 from thidua.errors import ThiduaError
 from thidua.excel.rules import read_events
+from thidua.given_files import read_file, read_stream
 
 READERS = {
     "events": _read_events,

@@ -10,13 +10,13 @@ from faststream.redis import RedisBroker, StreamSub, TestRedisBroker
 from tests.support.in_memory_streams import broker_with_entries, log_entry
 from thidua.deciding.batch import InboxItem
 from thidua.errors import GateClosedError
-from thidua.service._decoders import (
+from thidua.service.decoders import (
     InboxBatch,
     decode_inbox,
     decode_last_position,
     decode_log_entries,
 )
-from thidua.service._in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
+from thidua.service.in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
 from thidua.service.stream_reader import Follower, new_broker, new_client
 from thidua.testing.waiting import until
 

@@ -10,8 +10,8 @@ import pytest
 
 from services.notifications.webhook import new_client
 from tests.support.loopback import listening
-from thidua._network import failure_reason, proxy_for
 from thidua.client.door_client import DoorClient, DoorUnreachableError
+from thidua.network import failure_reason, proxy_for
 
 
 @contextmanager

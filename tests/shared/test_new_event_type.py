@@ -19,13 +19,13 @@ from tests.shared.contracts.schemas import GOLDEN
 from tests.snapshots.log import FIRST_JUDGE_VERSION
 from tests.snapshots.steps import read_additions
 from thidua.contracts import CONTRACTS, SERVICES, EventData, Role, event_of
-from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import DerivedEventData
+from thidua.contracts.declared import ABOUT
 from thidua.contracts.remedies import REMEDIES, NoRemedy
 from thidua.deciding.judge_versions import CHANGES, NEWEST
-from thidua.words._instructions import instruction
-from thidua.words._plurals import format_sentence
 from thidua.words.events import EVENTS, event_name
+from thidua.words.instructions import instruction
+from thidua.words.plurals import format_sentence
 
 ROOT = Path(__file__).parents[2]
 SNAPSHOTS = "tests/snapshots/__snapshots__/test_snapshots"
@@ -52,8 +52,8 @@ def judged(service: str) -> tuple[type[EventData], ...]:
 
 def declared_types():
     """Yield every class with a wire name in the topics' modules, whether or not it is registered."""
-    for path in sorted((ROOT / "shared/thidua/contracts/_topics").glob("*.py")):
-        module = import_module(f"thidua.contracts._topics.{path.stem}")
+    for path in sorted((ROOT / "shared/thidua/contracts/topics").glob("*.py")):
+        module = import_module(f"thidua.contracts.topics.{path.stem}")
         kinds = (kind for kind in vars(module).values() if inspect.isclass(kind))
         yield from (kind for kind in kinds if issubclass(kind, EventData) and "TYPE" in vars(kind))
 
@@ -75,10 +75,10 @@ def lacks_of(kind):
     if kind is not event_of(kind.TYPE):
         return
     for noun in uncounted_nouns(kind, EVENTS[kind.TYPE].en):
-        yield f"shared/thidua/words/_plurals.py: the counted noun “{noun}”"
+        yield f"shared/thidua/words/plurals.py: the counted noun “{noun}”"
     is_task = Role.SERVICE not in kind.ROLES and ABOUT[kind.TYPE].is_task
     if is_task and instruction(kind.TYPE, "en") == event_name(kind.TYPE, "en"):
-        yield "shared/thidua/words/_instructions.py: the verb of its short name, for the task's title"
+        yield "shared/thidua/words/instructions.py: the verb of its short name, for the task's title"
     if not issubclass(kind, judged(service)):
         yield f"services/{service}/domain/: a row in the rules of its topic"
     if issubclass(kind, DerivedEventData) == (kind in REMEDIES):

@@ -8,7 +8,7 @@ import pytest
 from pydantic import ValidationError
 from pydantic_core import SchemaValidator, core_schema
 
-from thidua.client._pattern_messages import GENERIC
+from thidua.client.pattern_messages import GENERIC
 from thidua.client.validation import faults_in
 from thidua.contracts import CONTRACTS
 

@@ -5,8 +5,8 @@ from collections import defaultdict
 
 from thidua.contracts import CONTRACTS
 from thidua.refusals import CATALOGUE, Code
-from thidua.words._plurals import format_sentence
 from thidua.words.events import EVENTS
+from thidua.words.plurals import format_sentence
 
 
 def test_no_sentence_of_the_timeline_has_a_plural_after_one():

@@ -9,10 +9,10 @@ from redis.exceptions import ConnectionError as RedisConnectionError
 
 from tests.support.sentinels import SENTINEL_PASSWORD, replicated_redis
 from thidua.log import Admission, Admitted, Names
-from thidua.log._replication import NotReplicatedError
 from thidua.log.redis_log import RedisLog
-from thidua.service._sentinel import SentinelUrl, SentinelUrlError, is_sentinel_url
-from thidua.service._sentinel_client import PrimaryReport, newest_primary
+from thidua.log.replication import NotReplicatedError
+from thidua.service.sentinel import SentinelUrl, SentinelUrlError, is_sentinel_url
+from thidua.service.sentinel_client import PrimaryReport, newest_primary
 from thidua.service.store_faults import StoreFault, StoreRefusedError
 from thidua.service.stream_reader import Follower, new_broker, new_client, wait_for_redis
 from thidua.testing.waiting import until

@@ -12,8 +12,8 @@ from thidua.deciding.batch import Signer
 from thidua.log import Admission, Admitted, Names
 from thidua.log.memory import MemoryLog
 from thidua.log.redis_log import RedisLog
-from thidua.service._decoders import InboxBatch
 from thidua.service.app import StreamHandlers
+from thidua.service.decoders import InboxBatch
 from thidua.service.loop import DecisionLoop
 from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey

@@ -12,8 +12,10 @@ from typer.testing import CliRunner
 
 import thidua
 from thidua import subscriber
-from thidua.cli import _follow, _pipe, events
-from thidua.client._cursor_file import CursorFile
+from thidua.cli import events
+from thidua.cli import follow as follow_module
+from thidua.cli import pipe as pipe_module
+from thidua.client.cursor_file import CursorFile
 from thidua.client.feed import Feed, HistoryLostError
 from thidua.testing.waiting import until
 
@@ -49,7 +51,7 @@ def feed(fake, monkeypatch):
     monkeypatch.setattr(subscriber, "pauses", lambda _: itertools.repeat(0))
     monkeypatch.setattr(subscriber, "_LAG_SECONDS", 0)
     with Feed("http://thidua.invalid", transport=fake._site) as opened:
-        monkeypatch.setattr(_follow, "Feed", lambda *_, **__: opened)
+        monkeypatch.setattr(follow_module, "Feed", lambda *_, **__: opened)
         yield opened
 
 
@@ -183,7 +185,9 @@ def test_a_second_user_of_a_cursor_file_is_warned_and_goes_on(tmp_path):
 def test_no_cursor_is_saved_while_standard_output_is_closed(tmp_path, monkeypatch):
     monkeypatch.setattr(sys, "stdout", None)
     with pytest.raises(OSError, match="stdout"):
-        _follow.follow_events(url="http://thidua.invalid", once=True, cursor_file=tmp_path / "c")
+        follow_module.follow_events(
+            url="http://thidua.invalid", once=True, cursor_file=tmp_path / "c"
+        )
     assert not (tmp_path / "c").exists()
 
 
@@ -194,7 +198,7 @@ def test_a_reader_that_leaves_does_not_pass_for_a_lost_history(monkeypatch):
     with os.fdopen(writing, "w") as pipe:
         monkeypatch.setattr(sys, "stdout", pipe)
         with pytest.raises(typer.Exit) as raised:
-            _follow.follow_events(url="http://thidua.invalid", once=True)
+            follow_module.follow_events(url="http://thidua.invalid", once=True)
     assert raised.value.exit_code == 141
 
 
@@ -205,25 +209,25 @@ def test_lines_that_a_pipes_reader_leaves_behind_are_not_delivered(monkeypatch):
     reading, writing = os.pipe()
     with os.fdopen(writing, "w") as pipe:
         monkeypatch.setattr(sys, "stdout", pipe)
-        _pipe.write_lines([b"one", b"two"])
+        pipe_module.write_lines([b"one", b"two"])
         os.read(reading, len(b"one\n"))
         os.close(reading)
         with pytest.raises(BrokenPipeError):
-            _pipe.await_reader(writing)
+            pipe_module.await_reader(writing)
 
 
 @pytest.mark.skipif(
     sys.platform != "linux", reason="only Linux tells a pipe's writer what is unread"
 )
 def test_a_pipes_cursor_passes_a_page_only_once_the_reader_has_taken_a_later_one(monkeypatch):
-    monkeypatch.setattr(_pipe, "_POLLS", 1)
+    monkeypatch.setattr(pipe_module, "_POLLS", 1)
     reading, writing = os.pipe()
     with os.fdopen(writing, "w") as pipe, os.fdopen(reading, "rb", buffering=0) as reader:
         monkeypatch.setattr(sys, "stdout", pipe)
-        delivered = _pipe.DeliveredCursor("latest")
+        delivered = pipe_module.DeliveredCursor("latest")
 
         def saved_after(cursor, *lines, is_read=True):
-            _pipe.write_lines(lines)
+            pipe_module.write_lines(lines)
             if lines and is_read:
                 reader.read(100)
             delivered.note_page(cursor, is_empty=not lines)

@@ -6,9 +6,9 @@ from concurrent.futures import ProcessPoolExecutor
 
 import pytest
 
-from thidua import _worker_pools
-from thidua._worker_pools import usable_cores
+from thidua import worker_pools
 from thidua.audit import workers
+from thidua.worker_pools import usable_cores
 
 
 def test_windows_gets_no_more_workers_than_its_pools_accept(monkeypatch):
@@ -43,8 +43,8 @@ def test_a_cpu_quota_limits_the_workers(monkeypatch, tmp_path, own, files, cores
     for name, content in {"own": own, **files}.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(content)
-    monkeypatch.setattr(_worker_pools, "CGROUPS", tmp_path)
-    monkeypatch.setattr(_worker_pools, "OWN_CGROUPS", tmp_path / "own")
+    monkeypatch.setattr(worker_pools, "CGROUPS", tmp_path)
+    monkeypatch.setattr(worker_pools, "OWN_CGROUPS", tmp_path / "own")
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: range(64), raising=False)
     monkeypatch.setattr(sys, "platform", "linux")
     assert usable_cores() == cores

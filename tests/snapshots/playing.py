@@ -9,7 +9,7 @@ from tests.snapshots.queries import query_lines
 from tests.snapshots.readings import Readings
 from tests.snapshots.remedies import RowChanges
 from tests.snapshots.steps import read_additions, read_steps
-from thidua.contracts._declared import BY_WORD
+from thidua.contracts.declared import BY_WORD
 
 
 @dataclass

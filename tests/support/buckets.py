@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from thidua.service._bucket import Bucket, BucketAddress
+from thidua.service.bucket import Bucket, BucketAddress
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:

@@ -20,7 +20,7 @@ from services.archive.store import SealedLog
 from services.reporting.database import open_engine
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.empty_read_models import start_projector
-from thidua.client._type_names import full_type
+from thidua.client.type_names import full_type
 from thidua.log import Names
 from thidua.service.stream_reader import new_client
 from thidua.testing.servers import own_redis

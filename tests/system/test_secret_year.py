@@ -34,7 +34,7 @@ from tests.support.paths import SEED
 from tests.system.searching import TRACES, Seen, receiving, seen_in
 from tests.tools.backup.houses import create_installation
 from thidua.audit.secret_ballots import archives_in, hold_archives
-from thidua.client._access import read_token_digest
+from thidua.client.access import read_token_digest
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient
 from thidua.contracts import secret_ballots as s

@@ -15,9 +15,9 @@ from tests.support.empty_read_models import start_projector
 from tests.support.paths import SEED
 from tests.support.played import played
 from tests.system.seed_outcome import ends_as_the_worked_example_says
-from thidua._language import Language
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError, Rejudging
+from thidua.language import Language
 from thidua.log import Entry, read_entry
 from thidua.signing import Algorithm, SigningKey
 

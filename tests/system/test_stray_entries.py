@@ -17,7 +17,7 @@ from tests.docs.markdown_pages import ROOT, text
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names
-from thidua.service._commit_point import CommitPoint
+from thidua.service.commit_point import CommitPoint
 from thidua.testing.waiting import judged, wait_until
 
 pytestmark = pytest.mark.system

@@ -11,7 +11,7 @@ from services.tools.backup.upgrading import upgrade
 from services.tools.setup.form import setup_app
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.support.open_desk import AUTHORITY
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.invitation_link import InvitationLink
 
 WARNING = "may still change"
 

@@ -13,18 +13,18 @@ from services.tools.operations.log.log_commands import load_trust_policy
 from services.tools.operations.recovery.clear_alarm import AlarmNotClearedError
 from services.tools.operations.recovery.restore_log import NotRestoredError
 from services.tools.setup.commands import setup_link_lines
-from thidua._language import Language, both, concat, fill, in_language, message_of
 from thidua.audit.checks import Result, Verdict
 from thidua.audit.verifying import policy_in
-from thidua.cli._progress import progress_bar
-from thidua.cli._terminal import preferred_language
 from thidua.cli.answers import fail
 from thidua.cli.events import sign_event
-from thidua.client._invitation_link import InvitationLink
+from thidua.cli.progress import progress_bar
+from thidua.cli.terminal import preferred_language
+from thidua.client.invitation_link import InvitationLink
 from thidua.client.publisher_client import Flushed
 from thidua.client.validation import FormFaultsError
 from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.errors import RejectError, SettingsError, ThiduaError
+from thidua.language import Language, both, concat, fill, in_language, message_of
 
 
 @pytest.mark.parametrize(

@@ -12,8 +12,8 @@ from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
-from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.testing.story import Story, told_once
 
 if TYPE_CHECKING:

@@ -33,10 +33,10 @@ from thidua.contracts import Event, Role
 from thidua.contracts import commendations as c
 from thidua.contracts.rulebook import Holder, Title
 from thidua.deciding import Judgement, Recorded, Refused
-from thidua.deciding._awards import title_for_recipient
-from thidua.deciding._rule_versions import COMMENDATION_KEEPS_TRUE_DATE_SINCE
+from thidua.deciding.awards import title_for_recipient
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.deciding.rule_versions import COMMENDATION_KEEPS_TRUE_DATE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

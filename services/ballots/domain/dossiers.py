@@ -18,11 +18,11 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._awards import late_dossier_refusal
-from thidua.deciding._rule_versions import WORKING_DAYS_NEED_CALENDAR_SINCE
+from thidua.deciding.awards import late_dossier_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
+from thidua.deciding.rule_versions import WORKING_DAYS_NEED_CALENDAR_SINCE
 from thidua.deciding.working_days import add_working_days, unpublished_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase

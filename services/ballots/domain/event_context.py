@@ -17,19 +17,10 @@ from thidua.contracts.organisation import Organisation
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
-from thidua.deciding._awards import is_answered, needs_council, uses_quota
-from thidua.deciding._dated_officers import with_promotions
-from thidua.deciding._officers import former_officers
-from thidua.deciding._rule_versions import (
-    CHAIR_SUCCESSION_SINCE,
-    COMMENDATIONS_USE_QUOTA_SINCE,
-    DEPARTED_NOMINEE_DROPS_OUT_SINCE,
-    DEPUTY_PROMOTED_SINCE,
-    MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
-    RANKED_FORMER_MEMBERS_CONTEND_SINCE,
-    REFUSED_PROPOSAL_FREES_PLACE_SINCE,
-)
+from thidua.deciding.awards import is_answered, needs_council, uses_quota
+from thidua.deciding.dated_officers import with_promotions
 from thidua.deciding.frozen import replace
+from thidua.deciding.officers import former_officers
 from thidua.deciding.registry import (
     Frame,
     Registry,
@@ -42,6 +33,15 @@ from thidua.deciding.registry import (
     members_since,
     more_deputies,
     regulation_in_force,
+)
+from thidua.deciding.rule_versions import (
+    CHAIR_SUCCESSION_SINCE,
+    COMMENDATIONS_USE_QUOTA_SINCE,
+    DEPARTED_NOMINEE_DROPS_OUT_SINCE,
+    DEPUTY_PROMOTED_SINCE,
+    MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
+    RANKED_FORMER_MEMBERS_CONTEND_SINCE,
+    REFUSED_PROPOSAL_FREES_PLACE_SINCE,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase

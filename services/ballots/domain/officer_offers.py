@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING
 from services.ballots.domain.conference.standing import seats_of
 from services.ballots.domain.event_context import DECISION_FIELDS
 from thidua.contracts import ballots as b
-from thidua.deciding._seats import OFFICES, seats_on
 from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.seats import OFFICES, seats_on
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.ballots.domain.event_context import EventContext
-    from thidua.deciding._seats import Seat
+    from thidua.deciding.seats import Seat
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:

@@ -27,9 +27,13 @@ from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._dated_officers import with_promotions
-from thidua.deciding._officers import STATUS_AFTER, OfficerDecision, day_of
-from thidua.deciding._rule_versions import (
+from thidua.deciding.corrections import unknown_item_refusal
+from thidua.deciding.dated_officers import with_promotions
+from thidua.deciding.evolve import evolve_frame
+from thidua.deciding.frozen import replace
+from thidua.deciding.officers import STATUS_AFTER, OfficerDecision, day_of
+from thidua.deciding.registry import Frame, Officer, members_since, more_deputies
+from thidua.deciding.rule_versions import (
     DEPUTY_PROMOTED_SINCE,
     FORMER_MEMBER_ENTERED_AS_OFFICER_SINCE,
     REFILLED_SEAT_KEEPS_ELECTION_SINCE,
@@ -38,12 +42,8 @@ from thidua.deciding._rule_versions import (
     TERM_ENDS_AFTER_NAMING_SINCE,
     VACATED_OFFICE_REFILLED_SINCE,
 )
-from thidua.deciding._seats import OFFICES, Term, terms_by_seat
-from thidua.deciding._steps import Steps
-from thidua.deciding.corrections import unknown_item_refusal
-from thidua.deciding.evolve import evolve_frame
-from thidua.deciding.frozen import replace
-from thidua.deciding.registry import Frame, Officer, members_since, more_deputies
+from thidua.deciding.seats import OFFICES, Term, terms_by_seat
+from thidua.deciding.steps import Steps
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -29,10 +29,10 @@ from services.ballots.domain.voting import (
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.deciding._topic import followers_by_event, topics_by_event
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
+from thidua.deciding.topic import followers_by_event, topics_by_event
 
 
 @dataclass(frozen=True, kw_only=True)

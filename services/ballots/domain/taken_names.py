@@ -6,9 +6,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime
 from typing import TYPE_CHECKING
 
-from thidua.deciding._name_changes import NameChange, title_names, unit_names
-from thidua.deciding._same_name import name_identity
+from thidua.deciding.name_changes import NameChange, title_names, unit_names
 from thidua.deciding.registry import members_since, regulation_in_force
+from thidua.deciding.same_name import name_identity
 
 if TYPE_CHECKING:
     from thidua.deciding.registry import Frame, Registry

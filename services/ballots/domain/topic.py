@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, TypeAlias
 
-from thidua.deciding import _topic
-from thidua.deciding._topic import DataT
+from thidua.deciding import topic
+from thidua.deciding.topic import DataT
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
 
-Topic: TypeAlias = _topic.Topic["Cycle", "EventContext", DataT]
+Topic: TypeAlias = topic.Topic["Cycle", "EventContext", DataT]

@@ -18,11 +18,11 @@ from thidua.contracts import classes as c
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, role_required, state_fault
-from thidua.deciding._rule_versions import OWN_COUNT_RETYPED_SINCE, TAKEN_NAME_NO_TYPING_ERROR_SINCE
-from thidua.deciding._steps import StepKey, Steps, removed_key, step_key, with_step
-from thidua.deciding._typing_errors import STATEMENT_LASTS
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Registry, members_since, regulation_in_force
+from thidua.deciding.rule_versions import OWN_COUNT_RETYPED_SINCE, TAKEN_NAME_NO_TYPING_ERROR_SINCE
+from thidua.deciding.steps import StepKey, Steps, removed_key, step_key, with_step
+from thidua.deciding.typing_errors import STATEMENT_LASTS
 from thidua.refusals.fact_steps import Phrase
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from services.door.statements import verify_signed_request
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, name_fault
 from thidua.clock import WallClock, from_ms, local_day
 from thidua.contracts.units import EvidenceDeleted
-from thidua.deciding._file_access import is_member_for_files
+from thidua.deciding.file_access import is_member_for_files
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase

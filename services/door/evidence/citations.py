@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from thidua.contracts._citations import cited_files_by_owner
-from thidua.deciding._file_access import citation_reaches
+from thidua.contracts.citations import cited_files_by_owner
+from thidua.deciding.file_access import citation_reaches
 from thidua.deciding.log_index import recorded_event
 from thidua.signing import payload_of
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, BinaryIO, Final
 
 from services.parser_runner import MEBIBYTE, ParserLimitError, ParserRunner
-from thidua._file_types import detect_office_file_type, detect_type
+from thidua.file_types import detect_office_file_type, detect_type
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -10,11 +10,11 @@ from pydantic import Field, SecretStr, field_validator
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.migration import MigratingStore
 from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
-from thidua._file_types import DEFAULT_TYPES, EXTENSIONS
-from thidua._language import message_of
 from thidua.errors import MalformedError, SettingsError
-from thidua.service._bucket import BucketAddress
-from thidua.service._commit_point import CommitPoint
+from thidua.file_types import DEFAULT_TYPES, EXTENSIONS
+from thidua.language import message_of
+from thidua.service.bucket import BucketAddress
+from thidua.service.commit_point import CommitPoint
 from thidua.service.settings import Settings
 from thidua.signing import SigningKey
 

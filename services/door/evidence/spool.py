@@ -24,9 +24,9 @@ from services.door.evidence.store import (
     upload_id,
 )
 from services.parser_runner import ParserLimitError
-from thidua._file_types import extension_matches
 from thidua.atomic_files import replacing
 from thidua.client.evidence import sha256_of
+from thidua.file_types import extension_matches
 from thidua.operating_system import sync_folder
 from thidua.refusals import Code
 

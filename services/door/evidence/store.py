@@ -19,10 +19,10 @@ from pathlib import Path
 from tempfile import NamedTemporaryFile
 from typing import TYPE_CHECKING, Final, Protocol
 
-from thidua._file_types import EXTENSIONS
 from thidua.atomic_files import replacing
 from thidua.client.evidence import pieces, sha256_of
 from thidua.errors import RetryError, StopError
+from thidua.file_types import EXTENSIONS
 from thidua.operating_system import sync_folder
 
 if TYPE_CHECKING:

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, Final
 from services.door.admission import NotAdmittedError
 from services.door.evidence.store import upload_id
 from services.door.responses import busy_error
-from thidua._file_types import EXTENSIONS
 from thidua.client.evidence import CHUNK
+from thidua.file_types import EXTENSIONS
 from thidua.refusals import Code, problem
 from thidua.refusals.fact_steps import Phrase
 

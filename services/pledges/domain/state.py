@@ -13,10 +13,10 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding._topic import followers_by_event, topics_by_event
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
+from thidua.deciding.topic import followers_by_event, topics_by_event
 
 
 @dataclass(frozen=True, kw_only=True)

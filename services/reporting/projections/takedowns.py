@@ -14,7 +14,7 @@ from services.reporting.columns import (
 )
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
-from thidua.contracts._citations import cited_files_by_owner
+from thidua.contracts.citations import cited_files_by_owner
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

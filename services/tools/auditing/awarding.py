@@ -15,11 +15,11 @@ from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.not_awarded import explain_no_award
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import find_tie_decision
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.words._plurals import format_count
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent

@@ -14,10 +14,10 @@ from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
 from services.tools.auditing.ties import explain_tie
 from services.tools.auditing.votes import explain_votes
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.deciding._rule_versions import ATTENDANCE_HISTORY_SINCE
+from thidua.deciding.rule_versions import ATTENDANCE_HISTORY_SINCE
+from thidua.language import Bilingual
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent

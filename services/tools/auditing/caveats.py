@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Final
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
-from thidua._temporary import TemporaryFileError
-from thidua.audit._caveats import Caveat, Severity
-from thidua.audit._internal_errors import UNEXPECTED_ERRORS, InternalError
-from thidua.audit._review import PublisherEvidence, Review, is_contradicted_receipt
+from thidua.audit.caveats import Caveat, Severity
+from thidua.audit.internal_errors import UNEXPECTED_ERRORS, InternalError
 from thidua.audit.rejudging import Rejudging
-from thidua.client._receipt_files import KeptReceipts
+from thidua.audit.review import PublisherEvidence, Review, is_contradicted_receipt
+from thidua.client.receipt_files import KeptReceipts
 from thidua.errors import ThiduaError
 from thidua.log.entry import read_entry
+from thidua.temporary import TemporaryFileError
 from thidua.tlog.faults import ArchiveUnreadableError
 
 if TYPE_CHECKING:

@@ -6,9 +6,9 @@ from dataclasses import asdict, dataclass, field
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeGuard, TypeVar
 
-from thidua._language import Bilingual
-from thidua.audit._caveats import Caveat, Severity
+from thidua.audit.caveats import Caveat, Severity
 from thidua.contracts.base import Share, format_points
+from thidua.language import Bilingual
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import RecordedEvent

@@ -41,28 +41,28 @@ from services.tools.auditing.replaying import (
 )
 from services.tools.language import LanguageOption
 from services.tools.operations.stores.redis_connection import open_full_log_reader
-from thidua._language import both, concat
-from thidua.audit._internal_errors import InternalError, naming_internal_errors
-from thidua.audit._newer_key import find_newer_key
-from thidua.audit._unknown_entries import find_unknown_entry
 from thidua.audit.comparing import compare
+from thidua.audit.internal_errors import InternalError, naming_internal_errors
 from thidua.audit.log_position import BeyondError, position_before, read_moment
+from thidua.audit.newer_key import find_newer_key
+from thidua.audit.unknown_entries import find_unknown_entry
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
-from thidua.cli._archive_source import (
+from thidua.cli.answers import MachineFaultError
+from thidua.cli.archive_source import (
     FingerprintOption,
     PolicyOption,
     ReadTokenOption,
     TrustAnchor,
     open_archive,
 )
-from thidua.cli._help import command_help
-from thidua.cli._progress import progress_bar
-from thidua.cli._terminal import chosen_language, echo, preferred_language
-from thidua.cli.answers import MachineFaultError
-from thidua.client._receipt_files import read_receipt_files
+from thidua.cli.help import command_help
+from thidua.cli.progress import progress_bar
+from thidua.cli.terminal import chosen_language, echo, preferred_language
+from thidua.client.receipt_files import read_receipt_files
 from thidua.clock import WallClock
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import RejectError, ThiduaError
+from thidua.language import both, concat
 from thidua.service.stream_reader import new_client
 from thidua.tlog.faults import ArchiveFaultError, _FileNotServedError
 from thidua.tlog.prints import compare as compare_prints

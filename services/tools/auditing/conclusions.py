@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 from services.tools.auditing.names import title_names
 from services.tools.auditing.ties import find_tie_decision
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
-from thidua.words._plurals import format_count
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

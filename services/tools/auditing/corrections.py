@@ -11,7 +11,7 @@ from services.reporting.projections.log.corrections import (
 )
 from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.voting.outdated import outdated_results
-from thidua.audit._internal_errors import UNEXPECTED_ERRORS
+from thidua.audit.internal_errors import UNEXPECTED_ERRORS
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
 from thidua.contracts import units as u

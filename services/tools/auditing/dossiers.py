@@ -15,9 +15,9 @@ from services.reporting.projections.awards.award_queries import read_awards
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.papers import NoSuchDocumentError
-from thidua._language import both, concat
 from thidua.client.evidence import sha256_of
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from pathlib import Path

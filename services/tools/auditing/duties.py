@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from importlib.metadata import entry_points
 from typing import TYPE_CHECKING, Any
 
-from thidua._language import both, concat, join
 from thidua.clock import format_instant, from_ms, local_day
 from thidua.deciding.duties import everything, last_day, over_at, source_of
 from thidua.deciding.log_index import ServiceState
 from thidua.errors import RejectError
+from thidua.language import both, concat, join
 from thidua.log.entry import read_entry
 from thidua.text import display_date, display_moment
-from thidua.words._plurals import format_count
 from thidua.words.events import event_name
+from thidua.words.plurals import format_count
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:

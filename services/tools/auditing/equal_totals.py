@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.points import ZERO, current_reports, reporting_of
-from thidua._language import Bilingual
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding._rule_versions import REPORTS_OF_ONE_DAY_EQUAL_SINCE
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.registry import Frame
+from thidua.deciding.rule_versions import REPORTS_OF_ONE_DAY_EQUAL_SINCE
 from thidua.deciding.state import touched
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:

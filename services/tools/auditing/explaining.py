@@ -36,11 +36,11 @@ from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import tied_for_the_last_place
 from services.tools.auditing.versions import explain_versions
-from thidua._language import Bilingual, both, concat
 from thidua.audit.registered_keys import keys_of
 from thidua.clock import format_instant
 from thidua.contracts.ballots import OutcomeDecided
 from thidua.errors import RejectError
+from thidua.language import Bilingual, both, concat
 from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
 from thidua.text import display_date
@@ -51,7 +51,7 @@ if TYPE_CHECKING:
 
     from thidua.audit.registered_keys import KeyLine
     from thidua.audit.verified_archive import HeldFolder
-    from thidua.client._receipt_files import KeptReceipts
+    from thidua.client.receipt_files import KeptReceipts
 
 
 RESULTS: Final = "award CYCLE UNIT TITLE | ranking CYCLE [UNIT] | ballot CYCLE [BALLOT] | pledge CYCLE | unit AUTHORITY UNIT"

@@ -26,9 +26,9 @@ from services.reporting.open_data import (
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.log.search_queries import published_rows
 from services.tools.auditing.masking import replay_masked
-from thidua._language import both, concat
 from thidua.clock import format_ms
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
 from thidua.signing.base64url import encode_base64url

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
     from thidua.contracts import Event, EventData
-    from thidua.words._years import YearKind
+    from thidua.words.years import YearKind
 
 D = TypeVar("D", bound="EventData")
 

@@ -24,12 +24,12 @@ from services.tools.auditing.overtaken import DecisionReview
 from services.tools.auditing.rebuilding import PaperFinder
 from services.tools.auditing.replaying import replay_read_models
 from services.tools.auditing.year_results import Key, YearResult, in_words, list_results
-from thidua._language import both, concat
-from thidua.audit._caveats import format_time
-from thidua.audit._inspection import Change, RebuiltPaper, Step, Year
+from thidua.audit.caveats import format_time
+from thidua.audit.inspection import Change, RebuiltPaper, Step, Year
 from thidua.clock import parse_instant, to_ms
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.language import both, concat
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -37,8 +37,8 @@ if TYPE_CHECKING:
 
     from services.reporting.projections.year.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.audit._inspection import Inspection
-    from thidua.audit._paper_files import Content, Paper
+    from thidua.audit.inspection import Inspection
+    from thidua.audit.paper_files import Content, Paper
     from thidua.audit.verified_archive import HeldFolder
 
 

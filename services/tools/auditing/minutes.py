@@ -17,8 +17,8 @@ from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_d
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
-from thidua._language import both, concat, join
 from thidua.errors import RejectError
+from thidua.language import both, concat, join
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:

@@ -6,11 +6,11 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.chain import Explanation
-from thidua._language import Bilingual, Language, both
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError
+from thidua.language import Bilingual, Language, both
 from thidua.log.entry import read_entry
 from thidua.words.codes import WORDS
 

@@ -8,11 +8,11 @@ from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.names import name_the_titles, name_the_units
 from services.tools.auditing.scoring import explain_standings
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts.units import RankingConsolidatedV3
-from thidua.words._plurals import format_count
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent

@@ -10,10 +10,10 @@ from services.reporting.columns import canonical_json
 from services.reporting.open_data import CURRENT
 from services.reporting.projections import ALL
 from services.tools.auditing.names import with_names
-from thidua._language import both, concat, in_language, join
 from thidua.clock import LOCAL, parse_instant
+from thidua.language import both, concat, in_language, join
 from thidua.text import display_date
-from thidua.tlog._release_ranges import UPGRADE_ADVICE, name_release_range
+from thidua.tlog.release_ranges import UPGRADE_ADVICE, name_release_range
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
     from services.tools.auditing.dossiers import GeneratedDossier
     from services.tools.auditing.exporting import ExportResult
     from services.tools.auditing.replaying import RowChange
-    from thidua._language import Language
     from thidua.audit.comparing import Compared
+    from thidua.language import Language
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.prints import Compared as Prints
 

@@ -11,11 +11,11 @@ from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import list_commendations
 from services.tools.auditing.names import title_names
-from thidua._language import both, concat
-from thidua.audit._inspection import Overtaken
+from thidua.audit.inspection import Overtaken
 from thidua.clock import local_day
 from thidua.contracts.ballots import AwardDecidedV2
 from thidua.contracts.commendations import CommendationDecided
+from thidua.language import both, concat
 from thidua.text import display_number
 from thidua.words.codes import WORDS
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Grant
     from services.reporting.snapshot import ReadSnapshot
     from services.tools.auditing.facts import CycleEvents
-    from thidua.audit._paper_differences import FilledBlank
+    from thidua.audit.paper_differences import FilledBlank
 
 _WITHDRAWN: Final = both("đã được rút lại hoặc hủy bỏ", "withdrawn or annulled")
 _DATE: Final = re.compile(r"(\d\d?)\D+(\d\d?)\D+(\d{4})")

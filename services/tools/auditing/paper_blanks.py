@@ -23,8 +23,8 @@ from services.portal.core.documents.details import TICK, Details
 from services.portal.core.rendering.errors import InvalidDetailError
 from services.reporting.projections.registry.body_names import SHORT_BLANK
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
-from thidua.audit._office_package import Line, make_lines
-from thidua.audit._paper_differences import Difference, FilledBlank
+from thidua.audit.office_package import Line, make_lines
+from thidua.audit.paper_differences import Difference, FilledBlank
 from thidua.excel.cells import day_of
 
 if TYPE_CHECKING:

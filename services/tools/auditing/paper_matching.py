@@ -13,8 +13,8 @@ from itertools import zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.reporting.projections.registry.body_names import SHORT_BLANK
-from thidua.audit._office_package import Line
-from thidua.audit._paper_differences import Difference
+from thidua.audit.office_package import Line
+from thidua.audit.paper_differences import Difference
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator, Sequence

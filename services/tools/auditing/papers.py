@@ -18,9 +18,9 @@ from services.portal.features.documents.files import render_files
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
-from thidua._given_files import read_file
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.given_files import read_file
+from thidua.language import both, concat
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.names import name_the_units
-from thidua._language import Bilingual
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.deciding.registry import last_day_as_member
+from thidua.language import Bilingual
 from thidua.words.events import event_name
 
 if TYPE_CHECKING:

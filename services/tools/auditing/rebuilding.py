@@ -16,8 +16,8 @@ from services.portal.features.documents.catalogue import (
 from services.portal.features.documents.files import file_extensions, render_file
 from services.reporting.projections.year.cycles import Cycle, all_cycles
 from services.tools.auditing.paper_blanks import BlankSearch
-from thidua.audit._inspection import RebuiltPaper
-from thidua.audit._paper_files import read_content
+from thidua.audit.inspection import RebuiltPaper
+from thidua.audit.paper_files import read_content
 from thidua.excel.container import unpacked
 
 if TYPE_CHECKING:
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from services.portal.core.documents.details import Details
     from services.portal.core.documents.provenance import Provenance
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.audit._office_package import Line
-    from thidua.audit._paper_files import Content
+    from thidua.audit.office_package import Line
+    from thidua.audit.paper_files import Content
 
 _MIN_RESEMBLANCE: Final = 0.25
 _MAX_RENDERED: Final = 4

@@ -11,8 +11,8 @@ from services.reporting.as_of import read_models_as_of
 from services.reporting.columns import canonical_json
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot, read_snapshot
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.prints import FOLDER, PublishedPrints, read_prints

@@ -14,9 +14,9 @@ from services.tools.auditing.points import (
     format_formula,
     sum_adjustments,
 )
-from thidua._language import Bilingual
 from thidua.contracts import units as u
-from thidua.deciding._points import sum_for_unit, sum_points_by_group
+from thidua.deciding.points import sum_for_unit, sum_points_by_group
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.auditing.votes import describe_replacement
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
+from thidua.language import Bilingual
 from thidua.voting.setup import answers_of
 
 if TYPE_CHECKING:

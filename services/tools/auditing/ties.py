@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.scoring import explain_standings
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.words._plurals import format_count
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent

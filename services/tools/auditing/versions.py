@@ -9,12 +9,12 @@ from services.tools.auditing.chain import Explanation, format_points_text
 from services.tools.auditing.pledging import mentions_unit
 from services.tools.auditing.scoring import explain_standings
 from services.tools.auditing.ties import ballot_conclusion
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:

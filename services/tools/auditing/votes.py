@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.tools.auditing.chain import Explanation
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.language import Bilingual
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -11,10 +11,10 @@ from services.tools.auditing.corrections import explain_corrections
 from services.tools.auditing.explaining import set_ballot_conclusion, set_ranking_conclusion
 from services.tools.auditing.names import collect_names, title_names, with_names
 from services.tools.auditing.versions import explain_versions
-from thidua._language import Bilingual, Language, both, concat
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.language import Bilingual, Language, both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator

@@ -21,9 +21,9 @@ from services.tools.backup.manifest import (
     checksum_file_content,
     size_and_sha256,
 )
-from thidua._language import both, concat, english
 from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError, RetryError, StopError
+from thidua.language import both, concat, english
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

@@ -19,16 +19,16 @@ from services.tools.operations.keys.log_key_trust import (
 )
 from services.tools.operations.log.log_commands import load_trust_policy
 from services.tools.operations.recovery.restore_log import NotRestoredError
-from thidua._language import both, concat
 from thidua.errors import ThiduaError
-from thidua.tlog._key_fingerprint import key_fingerprint, read_claimed_policy
-from thidua.tlog._log_keys import read_log_keys
+from thidua.language import both, concat
+from thidua.tlog.key_fingerprint import key_fingerprint, read_claimed_policy
+from thidua.tlog.log_keys import read_log_keys
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from thidua.service._commit_point import CommitPoint
+    from thidua.service.commit_point import CommitPoint
     from thidua.tlog.notes import NoteKey
     from thidua.tlog.policy import Policy
 

@@ -35,9 +35,9 @@ from services.tools.backup.marker import extra_marker_path, is_replayed
 from services.tools.backup.retention import oldest_first, parse_backup_names
 from services.tools.backup.rotation import KEPT_EXTRAS, ExtraSummary
 from services.tools.operations.suggestions import operator_command
-from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
-from thidua.service._bucket import Bucket, BucketRefusedError, BucketUnavailableError
+from thidua.language import both, concat
+from thidua.service.bucket import Bucket, BucketRefusedError, BucketUnavailableError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
 
     from services.tools.backup.manifest import Manifest, ManifestFile
     from services.tools.backup.retention import BackupName
-    from thidua.service._bucket import BucketAddress
+    from thidua.service.bucket import BucketAddress
 
 READ_SECONDS: Final = 120
 RECHECK_DAYS: Final = 7

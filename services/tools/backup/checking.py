@@ -34,8 +34,8 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, parse_snapshot
 from services.tools.operations.recovery.restore_log import LogToRestore, verify_for_restore
-from thidua._language import both, english, message_of
 from thidua.audit.verifying import Progress
+from thidua.language import both, english, message_of
 from thidua.log import EntryError
 from thidua.tlog.tiles import read_inside
 

@@ -49,17 +49,17 @@ from services.tools.operations.log.log_commands import (
     load_trust_policy,
 )
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
-from thidua._language import both, concat, join, labelled
-from thidua.cli._help import command_help
-from thidua.cli._progress import progress_bar
-from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, show
+from thidua.cli.help import command_help
+from thidua.cli.progress import progress_bar
+from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RejectError
+from thidua.language import both, concat, join, labelled
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.stream_reader import new_client, wait_for_redis
-from thidua.tlog._log_keys import LOG_KEYS
+from thidua.tlog.log_keys import LOG_KEYS
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator

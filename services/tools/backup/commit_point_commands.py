@@ -33,18 +33,18 @@ from services.tools.operations.recovery.committed_log import (
     require_commit_point,
 )
 from services.tools.operations.recovery.restore_log import LogToRestore, running_services
-from thidua._language import both, concat, labelled
-from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show
+from thidua.cli.help import command_help
 from thidua.errors import SettingsError
+from thidua.language import both, concat, labelled
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
     from thidua.log.redis_log import RedisLog
-    from thidua.service._bucket import BucketAddress
-    from thidua.service._commit_point import CommitPoint
+    from thidua.service.bucket import BucketAddress
+    from thidua.service.commit_point import CommitPoint
 
 app = typer.Typer(
     name="commit-point",

@@ -14,7 +14,7 @@ from services.tools.backup.restore_files import PUBLIC_FILE_MODE, copy_tree
 from services.tools.operations.recovery.committed_log import read_committed_entries
 from thidua.atomic_files import write_whole
 from thidua.log import read_entry
-from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
+from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.notes import unsigned
 from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, kept_path
 from thidua.tlog.writing import TileWriter
@@ -24,8 +24,8 @@ if TYPE_CHECKING:
 
     from services.tools.backup.redis_state import RedisSnapshot
     from services.tools.operations.recovery.restore_log import LogToRestore
-    from thidua.service._bucket import BucketAddress
-    from thidua.service._commit_point import CommitPoint
+    from thidua.service.bucket import BucketAddress
+    from thidua.service.commit_point import CommitPoint
     from thidua.tlog.notes import NoteSigner
 
 _ENTRIES_PER_WRITE: Final = 4 * WIDTH

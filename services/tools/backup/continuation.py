@@ -20,11 +20,11 @@ from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import parse_snapshot
 from services.tools.backup.replayed import Replayed, digest_entries, list_full_tiles
 from services.tools.operations.recovery.restore_log import check_merkle_tree, final_checkpoint
-from thidua._language import message_of
 from thidua.contracts import units as u
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import ThiduaError
+from thidua.language import message_of
 from thidua.log import read_entry
 from thidua.signing import VerifyingKey, parse_jws
 from thidua.tlog.tiles import read_inside

@@ -56,9 +56,9 @@ from services.tools.operations.founding.founding_record import ONLY_ON_THIS_MACH
 from services.tools.operations.health.reaching import real_path
 from services.tools.operations.provisioning.secret_mounts import MOUNTS
 from services.tools.operations.recovery.restore_log import archive_folder, check_merkle_tree
-from thidua._language import both, concat
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
+from thidua.language import both, concat
 from thidua.tlog.addresses import read_address
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import (

@@ -18,9 +18,9 @@ from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATI
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.reaching import reach
 from services.tools.operations.suggestions import operator_command, restart_after_mounting
-from thidua._language import both, concat
-from thidua._os_errors import os_reason
 from thidua.errors import RejectError
+from thidua.language import both, concat
+from thidua.os_errors import os_reason
 
 MOUNT_MARKER: Final = "mount.json"
 SCHEDULE_FILE: Final = "schedule.json"

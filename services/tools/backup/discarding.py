@@ -22,19 +22,19 @@ from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, exi
 from services.tools.operations.recovery.committed_log import configured_commit_point
 from services.tools.operations.recovery.restore_log import running_services
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
-from thidua._language import both, concat, labelled
-from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, Exit, show
+from thidua.cli.help import command_help
 from thidua.clock import WallClock
 from thidua.contracts import SERVICES
 from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError
+from thidua.language import both, concat, labelled
 from thidua.log import Names, read_entry
 from thidua.log.redis_log import RedisLog
-from thidua.service._commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
+from thidua.service.commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
-from thidua.tlog._log_keys import LOG_KEYS
+from thidua.tlog.log_keys import LOG_KEYS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,10 +7,10 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deletion_lock
-from thidua._language import both, concat
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
+from thidua.language import both, concat
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:

@@ -11,9 +11,9 @@ from services.tools.operations.recovery.restore_log import NotRestoredError, ver
 from thidua.atomic_files import write_whole
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.log import read_entry
-from thidua.tlog._key_fingerprint import LOG_KEY
-from thidua.tlog._log_keys import LOG_KEYS
 from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.key_fingerprint import LOG_KEY
+from thidua.tlog.log_keys import LOG_KEYS
 from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH

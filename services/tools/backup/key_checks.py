@@ -12,11 +12,11 @@ from services.tools.operations.recovery.checkpoint_key_file import load_current_
 from services.tools.operations.recovery.restore_log import KeyMismatchError
 from services.tools.operations.suggestions import operator_command
 from services.units.domain import JUDGE as UNITS
-from thidua._language import both, concat
 from thidua.client.receipts import DOOR
 from thidua.contracts import SERVICES
-from thidua.deciding._service_keys import find_service_kid
 from thidua.deciding.log_index import service_key_id, service_source
+from thidua.deciding.service_keys import find_service_kid
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -13,7 +13,7 @@ from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from services.access.mode import Mode
 from services.tools.backup.added_files import is_added
-from thidua._language import both, concat, english, join
+from thidua.language import both, concat, english, join
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 

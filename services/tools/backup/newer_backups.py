@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from services.tools.backup.history import History, LogEnd
 from services.tools.backup.manifest import read_manifest
 from services.tools.backup.retention import parse_backup_names
-from thidua._language import both
+from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:

@@ -23,8 +23,8 @@ from pydantic import BaseModel, ConfigDict, Field, ValidationError
 from services.tools.backup.manifest import InvalidBackupError
 from thidua.contracts import SERVICES
 from thidua.errors import LogCorruptError
-from thidua.log._stray_entries import is_stray
 from thidua.log.names import parse_stream_id
+from thidua.log.stray_entries import is_stray
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

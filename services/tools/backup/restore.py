@@ -116,16 +116,16 @@ from services.tools.operations.recovery.restore_log import (
 from services.tools.operations.recovery.restore_log import restore as write_log
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from services.tools.operations.suggestions import operator_command
-from thidua._language import both, concat, labelled
-from thidua._ownership import copy_owner
 from thidua.atomic_files import write_whole
-from thidua.cli._help import command_help
-from thidua.cli._progress import progress_bar
 from thidua.cli.answers import AsJson, note, show
+from thidua.cli.help import command_help
+from thidua.cli.progress import progress_bar
 from thidua.clock import WallClock
+from thidua.language import both, concat, labelled
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
-from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
+from thidua.ownership import copy_owner
+from thidua.service.commit_point import Batch, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.tlog.tiles import TileFolder
 

@@ -32,9 +32,9 @@ from services.tools.backup.manifest import InvalidBackupError
 from services.tools.operations.founding.new_log import PRIVATE, RECORD
 from services.tools.operations.keys.door_key_files import FORMER_KEYS
 from services.tools.operations.keys.retired_secrets import RETIRED_FILE
-from thidua._language import both, concat, english
 from thidua.atomic_files import replacing, sync_folders
 from thidua.errors import RejectError
+from thidua.language import both, concat, english
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -14,9 +14,9 @@ from services.tools.backup.stored_data import (
 )
 from services.tools.operations.recovery.restore_log import NotRestoredError, running_services
 from services.tools.operations.suggestions import with_commands
-from thidua._language import both
 from thidua.atomic_files import write_whole
 from thidua.errors import StopError
+from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, read_inside

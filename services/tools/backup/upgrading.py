@@ -39,13 +39,13 @@ from services.tools.operations.log.log_commands import (
 from services.tools.operations.recovery.restore_log import CLIENT_NAME_PREFIX
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from services.tools.operations.suggestions import Installation, operator_command
-from thidua._language import both, concat, labelled
-from thidua._release import development_warning
-from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, note, show
+from thidua.cli.help import command_help
 from thidua.clock import WallClock
 from thidua.contracts import SERVICES
 from thidua.errors import RejectError, StopError
+from thidua.language import both, concat, labelled
+from thidua.release import development_warning
 from thidua.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:

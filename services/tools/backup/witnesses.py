@@ -16,9 +16,9 @@ import httpx
 
 from services.archive.cosigning import RESPONSE_TIMEOUT_SECONDS, WitnessPoller
 from services.archive.store import SealedLog
-from thidua._language import both, concat, english
-from thidua._network import AsyncTransport
 from thidua.errors import RetryError, StopError
+from thidua.language import both, concat, english
+from thidua.network import AsyncTransport
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import NONE
 

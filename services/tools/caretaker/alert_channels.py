@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 
 from services.notifications.smtp import MOST_COPIES, Mail, ReplyAwaitedError, UnconfirmedError
 from services.notifications.webhook import TIMEOUT_SECONDS, WebhookError, new_client, send_webhook
-from thidua._language import both, message_of
-from thidua._network import failure_reason
 from thidua.errors import SettingsError, ThiduaError
+from thidua.language import both, message_of
+from thidua.network import failure_reason
 
 if TYPE_CHECKING:
     import ssl

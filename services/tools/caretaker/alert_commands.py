@@ -20,12 +20,12 @@ from services.tools.caretaker.alert_channels import (
 from services.tools.caretaker.alert_message import AlertMessage
 from services.tools.caretaker.alert_rules import Alert
 from services.tools.caretaker.alert_settings import AlertSettings, InvalidAlertsError
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.clock import WallClock, format_instant
 from thidua.errors import SettingsError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

@@ -11,8 +11,8 @@ from pydantic import BaseModel, ConfigDict, Field, SecretStr, field_validator
 from services.notifications.settings import NotificationSettings, ReceiverName, parse_toml_setting
 from services.notifications.smtp import is_address
 from services.notifications.webhook import HttpUrl, Target
-from thidua._language import both, concat
 from thidua.errors import SettingsError
+from thidua.language import both, concat
 
 
 class InvalidAlertsError(SettingsError):

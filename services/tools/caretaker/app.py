@@ -25,9 +25,9 @@ from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.tools.caretaker.own_thread import run_in_own_thread
 from services.tools.operations.keys.retired_secrets import RetiredSecrets
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
-from thidua._language import Language
 from thidua.clock import WallClock
-from thidua.service._background import BackgroundTask
+from thidua.language import Language
+from thidua.service.background import BackgroundTask
 from thidua.service.health_routes import tell_health
 from thidua.service.metrics import Figures
 

@@ -68,12 +68,12 @@ from services.tools.operations.suggestions import (
     operator_command,
     with_commands,
 )
-from thidua._language import both, concat, join, labelled, message_of
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, Exit, note, show
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError, SettingsError
+from thidua.language import both, concat, join, labelled, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:

@@ -17,8 +17,8 @@ from services.tools.backup.marker import EXTRA_SUFFIX, extra_marker_path, is_rep
 from services.tools.backup.retention import parse_backup_names
 from services.tools.backup.rotation import ExtraSummary
 from services.tools.caretaker.backup_state import DAMAGED_FOLDER, WORK_FOLDER
-from thidua._language import both, concat
 from thidua.errors import RetryError
+from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import TileFolder
 

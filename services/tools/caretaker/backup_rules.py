@@ -13,8 +13,8 @@ from services.tools.operations.health.backup_report import (
 )
 from services.tools.operations.provisioning.key_digests import list_secret_names, split_digests
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
-from thidua._language import both, concat
 from thidua.clock import LOCAL
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -45,7 +45,7 @@ from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.health.backup_marker import FILE as MARKER_FILE
 from services.tools.operations.health.backup_marker import as_checked, has_changed, read_marker
 from services.tools.operations.health.reaching import FolderSilentError, reach
-from thidua._language import both
+from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:

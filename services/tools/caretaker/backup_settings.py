@@ -10,9 +10,9 @@ from pydantic import ByteSize, Field, SecretStr
 
 from services.tools.backup.retention import Retention
 from services.tools.operations.health.reaching import QUICK_SECONDS, real_path
-from thidua._language import both, concat
 from thidua.errors import SettingsError
-from thidua.service._bucket import BucketAddress
+from thidua.language import both, concat
+from thidua.service.bucket import BucketAddress
 from thidua.service.settings import Settings
 
 BUCKET_URL: Final = "THIDUA_BACKUP_BUCKET_URL"

@@ -33,8 +33,8 @@ from services.tools.operations.health.backup_report import (
 from services.tools.operations.health.reaching import QUICK_SECONDS, FolderSilentError, reach
 from services.tools.operations.provisioning.key_digests import key_digests
 from services.tools.operations.suggestions import Installation
-from thidua._language import both, concat, message_of
 from thidua.clock import format_ms, parse_instant
+from thidua.language import both, concat, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:

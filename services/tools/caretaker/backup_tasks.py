@@ -59,14 +59,14 @@ from services.tools.operations.log.log_commands import (
     load_trust_policy,
 )
 from services.tools.vault.backup import read_vault_backup, write_vault_backup
-from thidua._language import both, concat
 from thidua.atomic_files import sync_folders
-from thidua.cli._terminal import echo
+from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
-from thidua.service._bucket import BucketUnavailableError
+from thidua.language import both, concat
+from thidua.service.bucket import BucketUnavailableError
 from thidua.service.garbage_collection import collect_seldom
-from thidua.tlog._log_keys import LOG_KEYS
+from thidua.tlog.log_keys import LOG_KEYS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

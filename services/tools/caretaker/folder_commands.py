@@ -20,10 +20,10 @@ from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.reaching import reach
 from services.tools.operations.log.log_commands import HOME, Home, exit_on_error
 from services.tools.operations.suggestions import PLACE_WORDINGS, operator_command
-from thidua._language import both, concat, labelled
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
+from thidua.language import both, concat, labelled
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -15,10 +15,10 @@ from services.tools.backup.mounts import NFS, SMB, find_mount
 from services.tools.caretaker.backup_folder import BackupFolder, BackupRunningError
 from services.tools.operations.provisioning.secrets_folder import APPLICATION_UID
 from services.tools.operations.suggestions import Installation
-from thidua._language import both, concat, message_of
-from thidua._os_errors import os_reason
 from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
+from thidua.language import both, concat, message_of
+from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 

@@ -25,8 +25,8 @@ from services.tools.operations.health.assessment import (
 from services.tools.operations.health.damage import damage_warnings
 from services.tools.operations.health.key_changes import recent_key_changes
 from services.tools.operations.status import HealthPoller, create_poller, parse_metrics
-from thidua._language import both
 from thidua.errors import SettingsError
+from thidua.language import both
 
 if TYPE_CHECKING:
     from collections.abc import Callable

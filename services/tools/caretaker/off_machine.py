@@ -11,9 +11,9 @@ from services.tools.backup.atomic_folder import set_mode
 from services.tools.backup.destination import MOUNT_MARKER, is_confirmed, log_identifier
 from services.tools.backup.mounts import find_mount
 from services.tools.operations.founding.founding_record import FOLDER_CONFIRMATION
-from thidua._language import both, concat
 from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -22,10 +22,10 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from services.tools.operations.health.reaching import start_thread
-from thidua._language import both, concat
-from thidua._temporary import temporary_folder
-from thidua.cli._terminal import LANGUAGE_VARIABLE
+from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
+from thidua.temporary import temporary_folder
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -14,11 +14,11 @@ import typer
 
 from services.tools.operations.health.assessment import assess_health
 from services.tools.operations.status import create_poller, format_report
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import SCHEMA_VERSION, note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -21,10 +21,10 @@ from services.tools.operations.founding.new_log import (
     write_genesis_record,
 )
 from services.tools.operations.stores.redis_connection import describe_store_error
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 from thidua.service.settings import Settings
 from thidua.service.store_faults import StoreRefusedError
 

@@ -18,12 +18,12 @@ from services.notifications.report import DeliveryReport, delivery_report
 from services.notifications.settings import NotificationSettings
 from services.notifications.smtp import Mail, SendingRefusedError, is_address
 from services.notifications.store import FILE, Store, addresses
-from thidua._language import both, concat, labelled
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import AsJson, Exit, show
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
+from thidua.language import both, concat, labelled
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

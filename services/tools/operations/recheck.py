@@ -9,10 +9,10 @@ from typing import Annotated, Final
 import typer
 
 from services.door.evidence.recheck import PdfRecheckRequest
-from thidua._language import both, labelled
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
+from thidua.language import both, labelled
 
 _POLL_SECONDS: Final = 0.5
 

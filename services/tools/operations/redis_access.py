@@ -29,13 +29,13 @@ from services.tools.operations.provisioning.redis_users import (
     subscriber_acl_rule,
 )
 from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.errors import RejectError, StopError
+from thidua.language import both, concat
 from thidua.log import Names
 from thidua.log.names import parse_stream_id
-from thidua.service._sentinel_client import PrimaryPool
+from thidua.service.sentinel_client import PrimaryPool
 
 PAGE: Final = 1000
 LAST_ID: Final = b"18446744073709551615-18446744073709551615"

@@ -45,11 +45,11 @@ from services.tools.operations.health.reaching import FolderSilentError, reach
 from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.provisioning.key_digests import refresh_key_digests
 from services.tools.operations.suggestions import DIRECT, Installation
-from thidua._language import Bilingual, Language, Message, both, concat, join, labelled
-from thidua.cli._help import command_help
-from thidua.cli._terminal import chosen_language, echo
 from thidua.cli.answers import AsJson, Exit, note, show
+from thidua.cli.help import command_help
+from thidua.cli.terminal import chosen_language, echo
 from thidua.clock import LOCAL, WallClock, parse_instant, to_ms
+from thidua.language import Bilingual, Language, Message, both, concat, join, labelled
 from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:

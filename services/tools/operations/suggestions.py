@@ -10,7 +10,7 @@ from enum import Enum
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Self
 
-from thidua._language import Bilingual, Message, both, join
+from thidua.language import Bilingual, Message, both, join
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -21,13 +21,13 @@ from services.tools.recover.histories import (
     read_histories,
 )
 from services.tools.recover.sources import format_moment
-from thidua._language import both, concat, join
-from thidua.cli._progress import progress_bar
 from thidua.cli.answers import note
+from thidua.cli.progress import progress_bar
 from thidua.clock import from_ms
 from thidua.errors import RejectError
+from thidua.language import both, concat, join
 from thidua.log import read_entry
-from thidua.tlog._log_keys import read_log_keys
+from thidua.tlog.log_keys import read_log_keys
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

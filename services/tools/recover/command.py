@@ -35,13 +35,13 @@ from services.tools.recover.sites import (
 )
 from services.tools.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
 from services.tools.serve.data_folder import DataFolder
-from thidua._language import both, concat
-from thidua._temporary import temporary_folder
-from thidua.cli._help import command_help
-from thidua.cli._terminal import LANGUAGE_VARIABLE, echo, localised
+from thidua.cli.help import command_help
+from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised
 from thidua.cli.verify import EXIT_FAILS
 from thidua.clock import WallClock
 from thidua.errors import RejectError
+from thidua.language import both, concat
+from thidua.temporary import temporary_folder
 from thidua.tlog.faults import ArchiveFaultError
 
 if TYPE_CHECKING:

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from services.tools.backup.unfinished_restore import RECOVERY_MARK, unfinished_position
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
 from services.tools.recover.next_steps import Outcome
-from thidua._language import both
 from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import StopError
+from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.tiles import TILES

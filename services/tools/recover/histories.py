@@ -19,8 +19,8 @@ from services.tools.backup.manifest import ARCHIVE, MANIFEST, InvalidBackupError
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import parse_snapshot
 from services.tools.recover.sources import read_checked
-from thidua._language import both
 from thidua.clock import parse_instant
+from thidua.language import both
 from thidua.log import EntryError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash, root_of

@@ -25,9 +25,9 @@ from services.tools.operations.keys.root_key import ROOT_KEY_FILE
 from services.tools.operations.log.log_commands import load_trust_policy
 from services.tools.operations.provisioning.secret_mounts import MOUNTS
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
-from thidua._language import both, concat
 from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

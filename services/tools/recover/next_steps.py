@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Literal, Self
 
 from pydantic import BaseModel, ValidationError
 
-from thidua._language import both, concat
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

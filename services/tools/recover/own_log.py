@@ -15,14 +15,14 @@ from services.tools.operations.recovery.restore_log import verify_for_restore
 from services.tools.recover.findings import ArchiveDamagedError
 from services.tools.recover.sources import format_moment
 from services.tools.repair.lost_entries import delete_read_models_beyond, restore_lost_archive
-from thidua._language import both, concat
-from thidua.cli._progress import progress_bar
+from thidua.cli.progress import progress_bar
 from thidua.clock import from_ms
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.log import read_entry
-from thidua.tlog._key_fingerprint import read_claimed_policy
-from thidua.tlog._log_keys import read_log_keys
 from thidua.tlog.faults import ArchiveUnreadableError
+from thidua.tlog.key_fingerprint import read_claimed_policy
+from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:

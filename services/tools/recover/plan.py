@@ -9,7 +9,7 @@ from services.notifications.smtp import single_line
 from services.tools.operations.doctor import redact_secrets
 from services.tools.recover.choice import describe_backup, describe_damage, describe_unreadable
 from services.tools.recover.sources import format_moment
-from thidua._language import both, concat, labelled
+from thidua.language import both, concat, labelled
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

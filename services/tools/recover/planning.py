@@ -31,11 +31,11 @@ from services.tools.recover.sources import (
     private_download_folder,
 )
 from services.tools.vault.backup import read_vault_backup
-from thidua._language import both, concat
 from thidua.cli.answers import note
 from thidua.clock import WallClock
 from thidua.errors import RejectError
-from thidua.service._bucket import BucketUnavailableError
+from thidua.language import both, concat
+from thidua.service.bucket import BucketUnavailableError
 from thidua.tlog.merkle import leaf_hash
 
 if TYPE_CHECKING:

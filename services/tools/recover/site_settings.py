@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final, Self
 
 from dotenv import dotenv_values
 
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -23,10 +23,10 @@ from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.deployment import deployment
 from services.tools.serve.settings import backup_folders, repair_environment, service_environment
 from services.tools.serve.site_address import CERTIFICATE, LISTEN
-from thidua._language import Bilingual, both, concat
 from thidua.atomic_files import write_whole
-from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
+from thidua.cli.terminal import echo, localised
+from thidua.language import Bilingual, both, concat
 from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:

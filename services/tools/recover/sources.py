@@ -20,9 +20,9 @@ from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.retention import BackupName
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.vault.backup import FILE as VAULT_FILE
-from thidua._language import both
 from thidua.clock import LOCAL
 from thidua.errors import RejectError
+from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, read_inside
 

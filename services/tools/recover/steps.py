@@ -34,10 +34,10 @@ from services.tools.recover.sources import format_moment
 from services.tools.recover.surroundings import survey
 from services.tools.vault.backup import restore as restore_vault
 from services.tools.vault.store import VaultInUseError
-from thidua._language import both, concat, join
 from thidua.atomic_files import write_whole
-from thidua.cli._terminal import echo
+from thidua.cli.terminal import echo
 from thidua.errors import RejectError, ThiduaError
+from thidua.language import both, concat, join
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

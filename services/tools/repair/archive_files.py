@@ -15,12 +15,12 @@ from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.health.damage import NOTHING, Damage, NoIntactCopyError
 from services.tools.operations.recovery.checkpoint_key_file import load_held_keys
 from services.tools.repair.stores import read_or_empty
-from thidua._language import both
 from thidua.errors import ThiduaError
-from thidua.tlog._key_fingerprint import LOG_KEY, write_log_key
-from thidua.tlog._log_keys import read_log_keys
+from thidua.language import both
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import PACK, KeptNotes
+from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
+from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import read_checkpoint, read_note
 from thidua.tlog.prints import FOLDER as FINGERPRINTS

@@ -22,9 +22,9 @@ from services.tools.repair.lost_entries import REASON, check_log_length
 from services.tools.repair.redis_files import check_redis_files
 from services.tools.repair.start import CONFIGURATION, DATA, has_log, update_warnings
 from services.tools.repair.stores import Stores
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from services.tools.repair.start import Check

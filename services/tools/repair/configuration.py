@@ -27,7 +27,7 @@ from services.tools.operations.provisioning.secret_mounts import (
     SECRETS_BY_MOUNT,
 )
 from services.tools.repair.stores import read_or_empty
-from thidua._language import both, concat
+from thidua.language import both, concat
 from thidua.tlog.policy import write_policy
 
 if TYPE_CHECKING:

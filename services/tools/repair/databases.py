@@ -16,8 +16,8 @@ from services.tools.backup.restore_files import restore_subscriptions
 from services.tools.operations.health.damage import Damage
 from services.tools.repair.stores import give_to_folder_owner, read_or_empty, read_scheduled
 from services.tools.vault.backup import read_vault_backup, restore
-from thidua._language import both
 from thidua.errors import ThiduaError
+from thidua.language import both
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -11,8 +11,8 @@ from services.tools.backup.manifest import read_keys_manifest, read_manifest, si
 from services.tools.operations.health.damage import Damage
 from services.tools.operations.suggestions import Suggestion
 from services.tools.repair.stores import last_bytes, read_scheduled
-from thidua._language import both, concat
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -12,9 +12,9 @@ from services.tools.operations.keys.log_key_trust import OutdatedKeysError, find
 from services.tools.operations.recovery.checkpoint_key_file import load_held_keys
 from services.tools.operations.suggestions import Installation, with_commands
 from services.tools.repair.stores import read_or_empty
-from thidua._language import both
 from thidua.errors import StopError, ThiduaError
-from thidua.tlog._log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
+from thidua.language import both
+from thidua.tlog.log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

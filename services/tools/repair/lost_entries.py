@@ -21,7 +21,7 @@ from services.tools.operations.log.log_commands import restore_log
 from services.tools.repair.archive_files import SIGNATURES_LOSS, newest_checkpoint, rebuild_tree
 from services.tools.repair.databases import READ_MODELS, set_database_aside
 from services.tools.repair.redis_files import REDIS_LOSS
-from thidua._language import both
+from thidua.language import both
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

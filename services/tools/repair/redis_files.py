@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.health.damage import Damage
 from services.tools.repair.stores import last_bytes, read_or_empty
-from thidua._language import both
+from thidua.language import both
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

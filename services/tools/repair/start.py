@@ -13,8 +13,8 @@ from services.tools.repair import archive_files, configuration, databases
 from services.tools.repair.inessential import check_usage_records, find_warnings
 from services.tools.repair.log_keys import check_log_keys
 from services.tools.repair.redis_files import check_redis_files
-from thidua._language import both, concat
 from thidua.atomic_files import write_whole
+from thidua.language import both, concat
 from thidua.tlog.tiles import CHECKPOINT
 
 if TYPE_CHECKING:

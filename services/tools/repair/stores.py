@@ -24,8 +24,8 @@ from thidua.atomic_files import replacing, sync_folders, write_whole
 from thidua.clock import WallClock
 from thidua.errors import ThiduaError
 from thidua.log.redis_log import RedisLog
-from thidua.service._sentinel import is_sentinel_url
-from thidua.tlog._key_fingerprint import read_claimed_policy
+from thidua.service.sentinel import is_sentinel_url
+from thidua.tlog.key_fingerprint import read_claimed_policy
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

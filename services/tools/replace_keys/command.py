@@ -38,11 +38,11 @@ from services.tools.replace_keys.wording import describe_plan, describe_result
 from services.tools.runtime.compose_host import ComposeHost
 from services.tools.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
 from services.tools.serve.data_folder import DataFolder
-from thidua._language import both, concat, join
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo, localised
 from thidua.errors import RejectError
+from thidua.language import both, concat, join
 
 if TYPE_CHECKING:
     from services.tools.replace_keys.systems import System

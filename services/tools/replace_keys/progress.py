@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Self
 from pydantic import BaseModel, ConfigDict
 
 from services.tools.operations.founding.founding_record import UNFINISHED_REPLACEMENT
-from thidua._ownership import copy_owner
 from thidua.atomic_files import write_whole
+from thidua.ownership import copy_owner
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -17,14 +17,14 @@ from services.tools.operations.keys.root_key import ROOT_KEY_FILE, RootKeyInacti
 from services.tools.operations.log.replace_door_key import OWNER as DOOR_OWNER
 from services.tools.operations.log.replace_door_key import publish_in_order, read_current_keys
 from services.tools.operations.log.root_grants import RootGrants
-from thidua._ownership import copy_owner
 from thidua.atomic_files import write_whole
 from thidua.client.door_client import Publisher
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR_KID
 from thidua.contracts.units import InvitationRevoked, KeyRevoked
-from thidua.deciding._root_keys import is_root_key_name
+from thidua.deciding.root_keys import is_root_key_name
 from thidua.operating_system import sync_folder
+from thidua.ownership import copy_owner
 from thidua.signing import Algorithm
 
 if TYPE_CHECKING:

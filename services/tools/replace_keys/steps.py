@@ -17,10 +17,10 @@ from services.tools.operations.recovery.committed_log import configured_commit_p
 from services.tools.replace_keys.progress import Progress, Stage
 from services.tools.replace_keys.signing_keys import SigningKeys, delete_root_keys
 from services.tools.replace_keys.wording import describe_result
-from thidua._language import both, join
-from thidua.cli._progress import progress_bar
-from thidua.cli._terminal import echo
 from thidua.cli.answers import note
+from thidua.cli.progress import progress_bar
+from thidua.cli.terminal import echo
+from thidua.language import both, join
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

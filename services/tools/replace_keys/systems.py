@@ -25,9 +25,9 @@ from services.tools.serve.children import kill_orphans
 from services.tools.serve.data_folder import DataFolder, FolderInUseError
 from services.tools.serve.deployment import deployment
 from services.tools.serve.settings import repair_environment, service_environment
-from thidua._language import both, concat, join
 from thidua.cli.answers import note
 from thidua.errors import RejectError
+from thidua.language import both, concat, join
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

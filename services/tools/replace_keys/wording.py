@@ -10,9 +10,9 @@ from services.tools.operations.keys.retired_secrets import TASK
 from services.tools.operations.log.root_grants import RootGrants
 from services.tools.operations.suggestions import with_commands
 from services.tools.replace_keys.signing_keys import find_former_root_kids
-from thidua._language import both, concat, labelled
-from thidua.deciding._root_keys import is_root_key_name
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.deciding.root_keys import is_root_key_name
+from thidua.language import both, concat, labelled
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

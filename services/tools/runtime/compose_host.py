@@ -6,9 +6,9 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both, concat
 from thidua.atomic_files import write_whole
 from thidua.errors import StopError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from pathlib import Path

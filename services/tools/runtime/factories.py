@@ -36,7 +36,7 @@ _IMPORTED_ON_DEMAND: Final = (
     "pydantic.v1",
     "uvicorn.lifespan.on",
     "uvicorn.loops.uvloop",
-    "thidua.service._sentinel_client",
+    "thidua.service.sentinel_client",
     "thidua.service.http_heads",
     "thidua.service.http_server",
 )

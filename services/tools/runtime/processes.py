@@ -15,9 +15,8 @@ from http.client import HTTPConnection, HTTPException
 from typing import TYPE_CHECKING, Final, Self, TypeAlias, TypeVar
 
 from services.tools.runtime.forking import FORK_SERVER, SOURCE_ROOT, ForkedProcess
-from thidua._language import both, concat
 from thidua.errors import StopError
-from thidua.service._exits import describe_exit
+from thidua.language import both, concat
 from thidua.service.embedded_redis import (
     LOOPBACK,
     START_SECONDS,
@@ -25,6 +24,7 @@ from thidua.service.embedded_redis import (
     RedisServer,
     free_port,
 )
+from thidua.service.exits import describe_exit
 
 if TYPE_CHECKING:
     from collections.abc import Callable

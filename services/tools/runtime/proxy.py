@@ -23,8 +23,8 @@ from starlette.responses import PlainTextResponse, Response, StreamingResponse
 
 from services.routing import process_for_path
 from services.tools.runtime.connection_pool import ConnectionStack
-from thidua._language import both
 from thidua.errors import ThiduaError
+from thidua.language import both
 from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:

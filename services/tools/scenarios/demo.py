@@ -18,10 +18,10 @@ import typer
 
 from services.tools.language import LanguageOption
 from services.tools.scenarios.progress import Progress
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import preferred_language
+from thidua.cli.help import command_help
+from thidua.cli.terminal import preferred_language
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:

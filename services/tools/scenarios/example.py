@@ -25,21 +25,21 @@ from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.progress import Progress
 from services.tools.scenarios.results import describe_outcome, names_in
 from services.tools.setup.commands import PagesUnavailableError, publish_registry_event
-from thidua._language import both, in_language
-from thidua.cli._terminal import preferred_language
+from thidua.cli.terminal import preferred_language
 from thidua.cli.verify import EXIT_FAILS
-from thidua.client._invitation_link import InvitationLink
 from thidua.client.door_client import DoorClient
+from thidua.client.invitation_link import InvitationLink
 from thidua.contracts.units import KeyRevoked
 from thidua.errors import RejectError
+from thidua.language import both, in_language
 from thidua.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.tools.scenarios.format import Scenario
-    from thidua._language import Language
     from thidua.client.door_client import Publisher
+    from thidua.language import Language
     from thidua.log import Entry
 
 HOME: Final = Path("/secrets/founding")

@@ -16,14 +16,14 @@ from typing import Annotated, Any, Literal, TypeVar
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
-from thidua._given_files import LARGE_FILE, read_file
-from thidua._language import both, concat
 from thidua.clock import LOCAL
 from thidua.contracts.base import Code, Name, Reason
 from thidua.contracts.envelope import SourceDocument
 from thidua.contracts.units import ClockAdvanced
 from thidua.deciding.judge_versions import NEWEST
 from thidua.errors import RejectError
+from thidua.given_files import LARGE_FILE, read_file
+from thidua.language import both, concat
 from thidua.refusals import Code as RefusalCode
 from thidua.text import _composed
 from thidua.text_files import as_utf8

@@ -7,7 +7,7 @@ from collections import Counter
 from itertools import accumulate, groupby, pairwise
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from thidua.audit._caveats import printable
+from thidua.audit.caveats import printable
 from thidua.clock import from_ms, local_day
 from thidua.contracts import CONTRACTS, wire_names
 from thidua.contracts.ballots import ChairElected, VoteCast
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.format import Scenario
     from services.tools.scenarios.progress import Progress
-    from thidua._language import Language
+    from thidua.language import Language
     from thidua.log import Entry
 
 MAX_LINES: Final = 18

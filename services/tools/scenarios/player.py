@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.operations.founding.new_log import load_or_create_key
-from thidua._language import both, concat
 from thidua.client.door_client import DoorClient, DoorUnreachableError, Publisher, Reply
 from thidua.client.validation import form_faults
 from thidua.clock import to_ms
@@ -15,6 +14,7 @@ from thidua.contracts import SERVICES, wire_names
 from thidua.contracts.units import UnitRegisteredV2
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import StopError
+from thidua.language import both, concat
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, possession_proof
 

@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, TextIO
 
-from thidua._language import Language, in_language
+from thidua.language import Language, in_language
 
 if TYPE_CHECKING:
     from collections.abc import Callable

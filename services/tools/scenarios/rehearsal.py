@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any
 
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
-from thidua._language import both
 from thidua.client.door_client import Reply
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
@@ -20,6 +19,7 @@ from thidua.deciding.genesis import first_entries
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import ChainHead, ServiceState
 from thidua.errors import RejectError, ThiduaError
+from thidua.language import both
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
 

@@ -18,7 +18,7 @@ from thidua.clock import LOCAL
 from thidua.contracts import wire_names
 from thidua.contracts.units import RegulationIssuedV4, UnitRegisteredV2
 from thidua.refusals import CATALOGUE
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
 from thidua.words.codes import WORDS
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.format import Line, Scenario
     from services.tools.scenarios.sandbox import Sandbox
-    from thidua._language import Language
+    from thidua.language import Language
 
 SHOWN: Final = 5
 """The number of upcoming scenario lines to show."""

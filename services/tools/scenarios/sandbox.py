@@ -26,12 +26,12 @@ from services.tools.scenarios.secret_ballots import (
     voting_questions_by_topic,
 )
 from services.units.domain import JUDGE as UNITS
-from thidua._language import both, concat
 from thidua.audit.rejudging import Rejudged, Rejudging
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 from thidua.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:

@@ -17,13 +17,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.scenarios.format import Line, Scenario
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
-from thidua._language import both, concat
 from thidua.contracts import EventData, event_of
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.rulebook import Question
 from thidua.contracts.units import ClockAdvanced, RulebookAdoptedV5
 from thidua.errors import StopError
+from thidua.language import both, concat
 from thidua.voting.credentials import draw_base58
 from thidua.voting.election import Election, read_election
 from thidua.voting.rounds import places

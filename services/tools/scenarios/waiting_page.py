@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from starlette.responses import HTMLResponse
 
-from thidua._language import Language
+from thidua.language import Language
 
 if TYPE_CHECKING:
     from collections.abc import Callable

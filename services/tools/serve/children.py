@@ -18,8 +18,8 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.runtime.forking import FORK_SERVER, ForkedProcess
-from thidua._language import both
 from thidua.errors import RetryError
+from thidua.language import both
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

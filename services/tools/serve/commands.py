@@ -53,11 +53,11 @@ from services.tools.serve.systemd import advice_lines, unit_for_this_user
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.form import ask_in_browser
 from services.tools.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
-from thidua._language import both, concat, join, labelled
 from thidua.atomic_files import write_whole
-from thidua.cli._help import command_help
-from thidua.cli._terminal import LANGUAGE_VARIABLE, chosen_language, echo
 from thidua.cli.answers import fail, note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import LANGUAGE_VARIABLE, chosen_language, echo
+from thidua.language import both, concat, join, labelled
 from thidua.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
@@ -65,7 +65,7 @@ if TYPE_CHECKING:
 
     from services.tools.operations.health.problems import Problem
     from services.tools.runtime.processes import System
-    from thidua.client._invitation_link import InvitationLink
+    from thidua.client.invitation_link import InvitationLink
 
 CARETAKER: Final = "caretaker"
 DEFAULT_DATA: Final = Path("thidua-data")

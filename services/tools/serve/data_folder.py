@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
-from thidua._language import both, concat
 from thidua.errors import RetryError, ThiduaError
+from thidua.language import both, concat
 from thidua.operating_system import locked, sync_folder
 
 if TYPE_CHECKING:

@@ -29,9 +29,9 @@ from services.tools.setup.identity import (
     check_identity,
     complete_identity,
 )
-from thidua._language import both
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.invitation_link import InvitationLink
 from thidua.errors import RejectError
+from thidua.language import both
 from thidua.service.settings import Settings
 
 if TYPE_CHECKING:

@@ -11,8 +11,8 @@ from dotenv import dotenv_values
 from services.reporting.database import sqlite_url
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.serve.data_folder import FolderError
-from thidua._language import both
-from thidua.service._bucket import BucketAddress
+from thidua.language import both
+from thidua.service.bucket import BucketAddress
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

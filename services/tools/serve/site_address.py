@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NoReturn
 
 from services.tools.runtime.processes import REDIS
-from thidua._language import both, concat, message_of
 from thidua.errors import ThiduaError
-from thidua.service._exits import describe_exit
+from thidua.language import both, concat, message_of
 from thidua.service.embedded_redis import LOOPBACK, NotStartedError, free_port
+from thidua.service.exits import describe_exit
 
 if TYPE_CHECKING:
     from collections.abc import Callable

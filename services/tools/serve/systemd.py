@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.serve.site_address import CERTIFICATE, KEY, LISTEN, PUBLIC_URL, site_address
 from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN
-from thidua._language import Bilingual, Message, both, concat
-from thidua.cli._terminal import LANGUAGE_VARIABLE
+from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.errors import RejectError
+from thidua.language import Bilingual, Message, both, concat
 from thidua.service.embedded_redis import NoServerError, installed_server
 
 if TYPE_CHECKING:

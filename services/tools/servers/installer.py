@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.tools.servers.pins import Lock, Package
-from thidua._language import both, concat
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 from thidua.operating_system import locked
 from thidua.service.embedded_redis import NoServerError, installed_server
 

@@ -10,11 +10,11 @@ import typer
 from services.access.mode import ACCESS, LABELS, Mode, read_mode, store_mode
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.setup.commands import Home
-from thidua._language import both
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.errors import SettingsError
+from thidua.language import both
 
 
 @command_help("Xem hoặc đổi quyền xem sổ.")

@@ -33,21 +33,21 @@ from services.tools.setup.identity import (
     check_identity,
     code_from_name,
 )
-from thidua._language import Message, both, concat, join
-from thidua._network import Transport
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import note
-from thidua.client._answers import NoVerdictError, naming_certificate, read_answer
-from thidua.client._invitation import SETUP_PATH
-from thidua.client._invitation_link import InvitationLink
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo, localised
+from thidua.client.answers import NoVerdictError, naming_certificate, read_answer
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, _unreachable
 from thidua.client.identity import DEFAULT_URL
+from thidua.client.invitation import SETUP_PATH
+from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
 from thidua.clock import parse_instant
 from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2, KeyRevoked
 from thidua.errors import RejectError, RetryError
+from thidua.language import Message, both, concat, join
+from thidua.network import Transport
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.service.settings import Settings
 

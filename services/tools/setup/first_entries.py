@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from thidua.client._invitation_link import InvitationLink
+    from thidua.client.invitation_link import InvitationLink
 
 
 def initialise_log(

@@ -37,17 +37,17 @@ from services.tools.setup.identity import (
     InvalidIdentityError,
     complete_identity,
 )
-from thidua._language import Language, in_language
-from thidua._release import development_warning
-from thidua.client._invitation import JOIN_PATH, SETUP_PATH
+from thidua.client.invitation import JOIN_PATH, SETUP_PATH
 from thidua.contracts.units import RecordingOfficeNamed
+from thidua.language import Language, in_language
+from thidua.release import development_warning
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from starlette.requests import Request
 
-    from thidua.client._invitation_link import InvitationLink
+    from thidua.client.invitation_link import InvitationLink
 
 _HERE: Final = Path(__file__).parent
 _STYLESHEET: Final = Path(rendering.__file__).parent / "static" / "thidua.css"

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Final
 from pydantic import TypeAdapter, ValidationError
 
 from services.tools.operations.founding.founding_record import generate_log_name, has_example_domain
-from thidua._language import both, concat
 from thidua.contracts.base import Code, Name
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.service.settings import Settings
 from thidua.text import search_form
 

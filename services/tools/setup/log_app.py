@@ -8,7 +8,7 @@ from services.tools.operations.log.replace_door_key import replace_door_key
 from services.tools.operations.log.replace_keys import replace_keys
 from services.tools.setup.access_command import access
 from services.tools.setup.commands import invite, set_up
-from thidua._language import both
+from thidua.language import both
 
 app = typer.Typer(
     name="log",

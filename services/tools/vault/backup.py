@@ -18,13 +18,13 @@ from services.tools.backup.manifest import (
 )
 from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault.store import Erasure, Vault
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.client.personal_data import DisclosedRow
 from thidua.clock import WallClock, format_instant
 from thidua.contracts.units import PersonalDataErased
 from thidua.deciding.log_index import recorded_event
+from thidua.language import both, concat
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:

@@ -20,10 +20,6 @@ from services.tools.operations.stores.partition import configured_names
 from services.tools.operations.stores.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
-from thidua._given_files import LARGE_FILE, read_file
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -39,6 +35,8 @@ from thidua.cli.answers import (
     note,
     show,
 )
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.client.identity import Identity
 from thidua.client.outbox_state import Item, State
 from thidua.client.personal_data import (
@@ -53,6 +51,8 @@ from thidua.clock import WallClock, local_day
 from thidua.contracts.units import ErasureGround, PersonalDataErased
 from thidua.deciding.derived_events import derived_id
 from thidua.errors import RejectError, RetryError
+from thidua.given_files import LARGE_FILE, read_file
+from thidua.language import both, concat
 from thidua.log import Names
 from thidua.signing import ParsedJws, VerifyingKey
 from thidua.text_files import as_utf8

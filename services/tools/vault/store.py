@@ -33,9 +33,9 @@ from sqlalchemy import (
 from sqlalchemy.exc import ArgumentError, SQLAlchemyError
 
 from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
-from thidua._language import both, concat
 from thidua.client.personal_data import DisclosedRow
 from thidua.errors import RejectError, RetryError
+from thidua.language import both, concat
 
 _TABLES: Final = MetaData()
 _TEXT_COLUMNS: Final = (

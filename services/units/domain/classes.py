@@ -21,9 +21,9 @@ from services.units.domain.topic import SharedState, Topic
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import classes as c
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
-from thidua.deciding._rule_versions import CLASSES_REDATED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.rule_versions import CLASSES_REDATED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

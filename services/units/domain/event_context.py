@@ -10,8 +10,7 @@ from thidua.clock import LOCAL, local_day
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused, View, check_required_role, state_fault
-from thidua.deciding._joining import joining_days
-from thidua.deciding._rule_versions import CLOSING_DAY_IRRELEVANT_SINCE
+from thidua.deciding.joining import joining_days
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import (
     Frame,
@@ -21,6 +20,7 @@ from thidua.deciding.registry import (
     regulation_in_force,
     roles_held,
 )
+from thidua.deciding.rule_versions import CLOSING_DAY_IRRELEVANT_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

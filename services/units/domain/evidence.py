@@ -17,12 +17,12 @@ from thidua.contracts import Event, EventData, Role
 from thidua.contracts import units as u
 from thidua.contracts.base import Evidence
 from thidua.deciding import Judgement, Recorded, Refused, role_required
-from thidua.deciding._rule_versions import (
+from thidua.deciding.frozen import replace
+from thidua.deciding.offers import HASH, Offer
+from thidua.deciding.rule_versions import (
     AUTHORITY_FILES_FOR_UNOPENED_YEAR_SINCE,
     AUTHORITY_OWNS_FILES_SINCE,
 )
-from thidua.deciding.frozen import replace
-from thidua.deciding.offers import HASH, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -15,8 +15,8 @@ from services.units.domain.topic import RegistryTopic
 from thidua.contracts import SERVICES, EventData
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE
 from thidua.deciding.arrivals import AHEAD_MS
+from thidua.deciding.rule_versions import SIGNER_CODES_UNIQUE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -24,8 +24,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.deciding import DerivedEvent, View
-from thidua.deciding._rule_versions import RANKING_LISTS_EVERY_MEMBER_SINCE, RESULTS_RECOUNTED_SINCE
-from thidua.deciding._topic import only_generated
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import NOTHING, hypothetical_event
@@ -36,7 +34,9 @@ from thidua.deciding.registry import (
     members_since,
     regulation_in_force,
 )
+from thidua.deciding.rule_versions import RANKING_LISTS_EVERY_MEMBER_SINCE, RESULTS_RECOUNTED_SINCE
 from thidua.deciding.state import registry_of
+from thidua.deciding.topic import only_generated
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

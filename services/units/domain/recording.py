@@ -27,11 +27,11 @@ from thidua.deciding import (
     role_required,
     state_fault,
 )
-from thidua.deciding._recording_state import signer_code
-from thidua.deciding._rule_versions import UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.recording_state import signer_code
 from thidua.deciding.registry import acting_chair, members_since
+from thidua.deciding.rule_versions import UPHELD_DISPUTE_WITHDRAWS_RECORD_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -36,11 +36,11 @@ from services.units.domain.topic import RegistryTopic, Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.deciding import _topic
-from thidua.deciding._topic import followers_by_event, topics_by_event
+from thidua.deciding import topic as topic_module
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
+from thidua.deciding.topic import followers_by_event, topics_by_event
 
 REGISTRY_TOPICS: Final[tuple[RegistryTopic[Any], ...]] = (
     log.TOPIC,
@@ -75,7 +75,7 @@ TOPICS: Final[tuple[Topic[Any], ...]] = (
 """The topics of a cycle, in the order in which their actions occur during a year."""
 TOPIC_OF: Final = topics_by_event(TOPICS)
 REGISTRY_TOPIC_OF: Final = topics_by_event(REGISTRY_TOPICS)
-_ALL_TOPICS: Final[tuple[_topic.Topic[Cycle, Any, Any], ...]] = (*REGISTRY_TOPICS, *TOPICS)
+_ALL_TOPICS: Final[tuple[topic_module.Topic[Cycle, Any, Any], ...]] = (*REGISTRY_TOPICS, *TOPICS)
 _EVOLVING_TOPICS: Final = followers_by_event(_ALL_TOPICS)
 TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
     {*get_args(u.UnitsCycleEvent), *(kind for topic in _ALL_TOPICS for kind in topic.follows)}

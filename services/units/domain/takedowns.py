@@ -12,9 +12,9 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
-from thidua.deciding._rule_versions import SIGNER_NAMES_ERASABLE_SINCE
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.rule_versions import SIGNER_NAMES_ERASABLE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -5,16 +5,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeAlias
 
-from thidua.deciding import _topic
-from thidua.deciding._topic import DataT
+from thidua.deciding import topic
 from thidua.deciding.registry import Frame
+from thidua.deciding.topic import DataT
 
 if TYPE_CHECKING:
     from services.units.domain.event_context import CycleContext, RegistryContext
     from services.units.domain.state import Cycle
 
-Topic: TypeAlias = _topic.Topic["Cycle", "CycleContext", DataT]
-RegistryTopic: TypeAlias = _topic.Topic["Cycle", "RegistryContext", DataT]
+Topic: TypeAlias = topic.Topic["Cycle", "CycleContext", DataT]
+RegistryTopic: TypeAlias = topic.Topic["Cycle", "RegistryContext", DataT]
 
 
 @dataclass(frozen=True, kw_only=True)

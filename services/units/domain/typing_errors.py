@@ -13,8 +13,8 @@ from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded
-from thidua.deciding._typing_errors import STATEMENT_LASTS
 from thidua.deciding.frozen import omit, replace
+from thidua.deciding.typing_errors import STATEMENT_LASTS
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

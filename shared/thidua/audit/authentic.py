@@ -10,8 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
-from thidua._language import both, concat, english, message_of
-from thidua.audit._compact_ids import CompactIds
+from thidua.audit.compact_ids import CompactIds
 from thidua.audit.who_judged import WhoJudged
 from thidua.clock import to_ms
 from thidua.contracts.envelope import EnvelopeError, FormError
@@ -29,6 +28,7 @@ from thidua.deciding.log_index import (
 from thidua.deciding.registry import Key, Registry
 from thidua.deciding.state import Registries
 from thidua.errors import RejectError, StopError
+from thidua.language import both, concat, english, message_of
 from thidua.log.entry import Entry, read_entry
 from thidua.signing import VerifyingKey, parse_jws, parse_payload
 

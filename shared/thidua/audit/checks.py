@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from thidua._language import both
+from thidua.language import both
 
 
 class Verdict(StrEnum):

@@ -7,8 +7,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from thidua._given_files import LARGE_FILE, read_file
-from thidua._language import both, concat, message_of
 from thidua.audit.findings import Findings
 from thidua.audit.workers import entries_of
 from thidua.client.personal_data import DisclosedRow, Disclosure, DisclosureError, read_disclosure
@@ -27,6 +25,8 @@ from thidua.contracts.units import (
 )
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import MalformedError, SignatureError, ThiduaError
+from thidua.given_files import LARGE_FILE, read_file
+from thidua.language import both, concat, message_of
 from thidua.log.entry import Entry
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws
 from thidua.text_files import as_utf8

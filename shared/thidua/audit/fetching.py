@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from thidua.audit._download import SECONDS, ArchiveAwayError, connect
+from thidua.audit.download import SECONDS, ArchiveAwayError, connect
 from thidua.audit.verified_archive import HeldFolder, hold
 
 if TYPE_CHECKING:

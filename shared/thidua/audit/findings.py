@@ -5,19 +5,19 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-from thidua._language import both, concat
-from thidua._os_errors import os_reason
 from thidua.atomic_files import replacing
-from thidua.audit._caveats import Caveat, Severity
+from thidua.audit.caveats import Caveat, Severity
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.errors import StopError
+from thidua.language import both, concat
+from thidua.os_errors import os_reason
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from thidua.audit._coverage import OfficeCoverage
-    from thidua.audit._paper_review import PaperCheck
-    from thidua.audit._review import OnBehalf
+    from thidua.audit.coverage import OfficeCoverage
+    from thidua.audit.paper_review import PaperCheck
+    from thidua.audit.review import OnBehalf
     from thidua.tlog.notes import Checkpoint
 
 

@@ -6,9 +6,9 @@ import re
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both
 from thidua.clock import LOCAL, end_of_local_day, parse_rfc3339, to_ms
 from thidua.errors import RejectError
+from thidua.language import both
 from thidua.log.entry import read_entry
 
 if TYPE_CHECKING:

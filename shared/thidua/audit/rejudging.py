@@ -15,10 +15,9 @@ from collections import deque
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from thidua._language import both, concat, english
-from thidua.audit._differences import describe_differences
-from thidua.audit._spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.audit.authentic import Authenticity
+from thidua.audit.differences import describe_differences
+from thidua.audit.spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.deciding import DerivedEvent, Judge, Recorded, Refused
 from thidua.deciding.derived_events import derived_payload
 from thidua.deciding.genesis import BY as GENESIS
@@ -33,6 +32,7 @@ from thidua.deciding.log_index import (
 )
 from thidua.deciding.state import Folded
 from thidua.errors import RejectError
+from thidua.language import both, concat, english
 from thidua.log.entry import Entry, write_refused
 from thidua.refusals import Code
 from thidua.signing import parse_jws

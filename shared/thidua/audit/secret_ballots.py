@@ -7,13 +7,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both, message_of
-from thidua._worker_pools import WorkerLostError
-from thidua.audit._internal_errors import InternalError
 from thidua.audit.checks import Verdict
+from thidua.audit.internal_errors import InternalError
 from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import ThiduaError
+from thidua.language import both, message_of
 from thidua.log.entry import read_entry
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import payload_of
@@ -25,6 +24,7 @@ from thidua.voting.exporting import Archives, Exported
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.setup import answers_of
 from thidua.voting.verifying import Verified, verify_archive
+from thidua.worker_pools import WorkerLostError
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from thidua._given_files import read_file
-from thidua._language import both, english
 from thidua.audit.log_position import BeyondError, MomentError, position_before, read_moment
+from thidua.given_files import read_file
+from thidua.language import both, english
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint

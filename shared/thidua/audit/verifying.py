@@ -10,42 +10,42 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._given_files import read_file
-from thidua._honours.frozen import FrozenSheet
-from thidua._language import both, concat, english, message_of
-from thidua._os_errors import os_reason
-from thidua._worker_pools import reporting_lost_workers, usable_cores
 from thidua.audit import workers as parts
-from thidua.audit._caveats import Caveat, Severity
-from thidua.audit._honours import check_workbooks
-from thidua.audit._newer_key import find_newer_key
-from thidua.audit._paper_review import PaperCheck, check_texts
-from thidua.audit._receipt_review import unused_file_caveats
-from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence
-from thidua.audit._summaries import results_of_log, summarise
-from thidua.audit._unknown_entries import UnknownEntry, find_unknown_entry
+from thidua.audit.caveats import Caveat, Severity
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import DisclosedTo, RowFound, hold
 from thidua.audit.findings import Done, Findings
+from thidua.audit.honours import check_workbooks
+from thidua.audit.newer_key import find_newer_key
+from thidua.audit.paper_review import PaperCheck, check_texts
+from thidua.audit.receipt_review import unused_file_caveats
 from thidua.audit.registered_keys import keys_of
+from thidua.audit.review import NO_EVIDENCE, OnBehalf, PublisherEvidence
 from thidua.audit.secret_ballots import hold_secret_ballots, telling_part
+from thidua.audit.summaries import results_of_log, summarise
+from thidua.audit.unknown_entries import UnknownEntry, find_unknown_entry
 from thidua.audit.verified_archive import hold as hold_archive
 from thidua.audit.workers import Held, WorkerFindings
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import ThiduaError
+from thidua.given_files import read_file
+from thidua.honours.frozen import FrozenSheet
+from thidua.language import both, concat, english, message_of
+from thidua.os_errors import os_reason
 from thidua.text_files import as_utf8
-from thidua.tlog._log_keys import read_log_keys
-from thidua.tlog._release_ranges import UPGRADE_ADVICE, name_release_range
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import KeptNote, KeptNotes
+from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
 from thidua.tlog.policy import Policy, PolicyFileError, Quorum, read_policy
 from thidua.tlog.prints import FOLDER, PublishedPrints, compare, read_prints
+from thidua.tlog.release_ranges import UPGRADE_ADVICE, name_release_range
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH, TileFolder, read_inside
+from thidua.worker_pools import reporting_lost_workers, usable_cores
 
 if TYPE_CHECKING:
-    from thidua.audit._coverage import OfficeCoverage
-    from thidua.audit._inspection import Inspecting, Step, Year
+    from thidua.audit.coverage import OfficeCoverage
+    from thidua.audit.inspection import Inspecting, Step, Year
     from thidua.audit.registered_keys import KeyLine
     from thidua.audit.workers import Rebuilding
     from thidua.deciding import Judge

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from thidua._language import both, concat
 from thidua.contracts import service_of
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.genesis import FoundingRule
 from thidua.deciding.judge_versions import may_decide
+from thidua.language import both, concat
 from thidua.refusals import CATALOGUE, Stage
 
 if TYPE_CHECKING:

@@ -13,25 +13,25 @@ from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
-from thidua._language import both, message_of
-from thidua._worker_pools import limit_workers
-from thidua.audit._caveats import Caveat
-from thidua.audit._coverage import OfficeCoverage
-from thidua.audit._internal_errors import UNEXPECTED_ERRORS, naming_internal_errors
-from thidua.audit._paper_review import PaperCheck
-from thidua.audit._review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
-from thidua.audit._summaries import office_names
 from thidua.audit.authentic import Authenticity, NotAuthenticError
+from thidua.audit.caveats import Caveat
+from thidua.audit.coverage import OfficeCoverage
+from thidua.audit.internal_errors import UNEXPECTED_ERRORS, naming_internal_errors
+from thidua.audit.paper_review import PaperCheck
 from thidua.audit.registered_keys import KeyLine
 from thidua.audit.rejudging import NotFollowingError, Rejudging
+from thidua.audit.review import NO_EVIDENCE, OnBehalf, PublisherEvidence, Review
+from thidua.audit.summaries import office_names
 from thidua.deciding import Judge
 from thidua.deciding.log_index import Opened
 from thidua.errors import RejectError, StopError
+from thidua.language import both, message_of
 from thidua.log.entry import Entry, EntryError, read_entry
 from thidua.signing import VerifyingKey, parse_jws
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.tiles import WIDTH, TileFolder, check_levels
+from thidua.worker_pools import limit_workers
 
 AUTHENTIC = ("V07", "V08", "V09", "V10", "V12", "V20")
 JUDGED = (*AUTHENTIC, "V13", "V14")

@@ -11,13 +11,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua._language import Message, both, concat, join
-from thidua._os_errors import os_reason
-from thidua.cli._terminal import ask_secret, echo
-from thidua.client._holds import STAYS_QUEUED
-from thidua.client._results import blocked_reason
+from thidua.cli.terminal import ask_secret, echo
 from thidua.client.client_proof import ProofFileError
 from thidua.client.door_client import NoReceiptError
+from thidua.client.holds import STAYS_QUEUED
 from thidua.client.identity import (
     Identity,
     KeyFileError,
@@ -27,7 +24,10 @@ from thidua.client.identity import (
     find_identity,
 )
 from thidua.client.outbox import NotInOutboxError, State
+from thidua.client.results import blocked_reason
 from thidua.errors import MalformedError, RejectError, RetryError, SignatureError, ThiduaError
+from thidua.language import Message, both, concat, join
+from thidua.os_errors import os_reason
 from thidua.refusals import CATALOGUE
 from thidua.refusals.fact_words import _expectation
 from thidua.tlog.faults import ArchiveFaultError

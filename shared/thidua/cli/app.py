@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua._language import both, concat
-from thidua.cli._help import use_one_language
-from thidua.cli._terminal import echo, language_from_flag
+from thidua.cli.help import use_one_language
 from thidua.cli.summaries import summary
+from thidua.cli.terminal import echo, language_from_flag
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 from thidua.operating_system import write_every_letter
 from thidua.service.garbage_collection import collect_seldom
 
@@ -36,8 +36,8 @@ OWN: Final = {
     "event": "thidua.cli.events:app",
     "evidence": "thidua.cli.evidence:app",
     "verify": "thidua.cli.verify:verify_folder",
-    "report": "thidua.cli._report:report",
-    "archive": "thidua.cli._archive:app",
+    "report": "thidua.cli.report:report",
+    "archive": "thidua.cli.archive:app",
     "witness": "thidua.cli.witness:app",
     "outbox": "thidua.cli.outbox:app",
     "package": "thidua.cli.packages:app",

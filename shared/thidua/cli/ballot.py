@@ -8,10 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._language import both, concat
 from thidua.cli import ballot_checks, ballot_export
-from thidua.cli._help import command_help
-from thidua.cli._terminal import localised
 from thidua.cli.answers import (
     AsJson,
     KeyFile,
@@ -41,13 +38,16 @@ from thidua.cli.custody import (
     read_document,
     read_log,
 )
+from thidua.cli.help import command_help
 from thidua.cli.keys import write_new
+from thidua.cli.terminal import localised
 from thidua.client.outbox import State
 from thidua.contracts import event_of
 from thidua.contracts import secret_ballots as s
 from thidua.custody.choices import MarksError, choices_of, secrecy_of
 from thidua.custody.recount import check_fixed, check_roll
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.voting.canonical import hex_hash
 from thidua.voting.group import BELENIOS_2048 as GROUP
 

@@ -8,9 +8,6 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
-from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -40,6 +37,7 @@ from thidua.cli.custody import (
     publish,
     read_log,
 )
+from thidua.cli.help import command_help
 from thidua.cli.keys import write_new
 from thidua.cli.receipts import token_in
 from thidua.client.receipts import check_receipt, door_key, parse_receipt
@@ -48,6 +46,8 @@ from thidua.custody.choices import WORDS, marks_in
 from thidua.custody.recount import check_fixed, check_roll
 from thidua.custody.voter import BallotCastError, NothingPreparedError
 from thidua.errors import RejectError, RetryError
+from thidua.given_files import read_file
+from thidua.language import both, concat
 from thidua.log.entry import read_entry
 from thidua.refusals.fact_phrases import Shape
 from thidua.text_files import as_utf8

@@ -8,14 +8,14 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat
 from thidua.atomic_files import write_whole
 from thidua.audit.secret_ballots import archives_in
 from thidua.audit.verified_archive import hold
 from thidua.audit.verifying import policy_in
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.log.entry import read_entry
 
 

@@ -11,11 +11,6 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
-from thidua._network import Transport
-from thidua.cli._ballot_trust import archive_address, policy_file
-from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import (
     Exit,
     _line_of,
@@ -26,6 +21,8 @@ from thidua.cli.answers import (
     outcome_of,
     show,
 )
+from thidua.cli.ballot_trust import archive_address, policy_file
+from thidua.cli.terminal import ask_secret
 from thidua.client.outbox import State
 from thidua.custody.election_state import ElectionEvents, told_of
 from thidua.custody.key_store import passphrase_in_store
@@ -33,7 +30,10 @@ from thidua.custody.sealing import STRONG, Cost
 from thidua.custody.verified_log import events_in, held_log
 from thidua.custody.voter import VoterDesk
 from thidua.errors import MalformedError, RejectError
+from thidua.given_files import read_file
 from thidua.journal import held
+from thidua.language import both, concat
+from thidua.network import Transport
 from thidua.signing.strict_json import parse_payload
 from thidua.text_files import as_utf8
 

@@ -11,13 +11,6 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._given_files import LARGE_FILE, read_file, read_stream
-from thidua._language import both, concat, english, message_of
-from thidua._os_errors import os_reason
-from thidua.cli._dry_run import try_events
-from thidua.cli._event_file import ATTRIBUTES, FileEvent, UnreadableError, find_faults, parse_events
-from thidua.cli._follow import follow_events
-from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -39,10 +32,17 @@ from thidua.cli.answers import (
     note,
     show,
 )
+from thidua.cli.dry_run import try_events
+from thidua.cli.event_file import ATTRIBUTES, FileEvent, UnreadableError, find_faults, parse_events
+from thidua.cli.follow import follow_events
+from thidua.cli.help import command_help
 from thidua.client.validation import FormFaultsError
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RejectError, RetryError
+from thidua.given_files import LARGE_FILE, read_file, read_stream
+from thidua.language import both, concat, english, message_of
+from thidua.os_errors import os_reason
 from thidua.refusals import Code
 from thidua.text_files import as_utf8, has_lost_letters
 

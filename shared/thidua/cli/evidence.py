@@ -8,14 +8,14 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, Url, identity, note
-from thidua.client._neutral_names import neutral_name
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.client.evidence import EvidenceFileError
+from thidua.client.neutral_names import neutral_name
 from thidua.client.uploads import EvidenceClient, NotTakenError
-from thidua.contracts._citations import FILE_HASH
+from thidua.contracts.citations import FILE_HASH
+from thidua.language import both, concat
 
 app = typer.Typer(
     help=both("Gửi và xem tệp kiểm chứng.", "Upload evidence files and check their status."),

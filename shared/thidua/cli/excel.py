@@ -12,18 +12,18 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from pydantic import ValidationError
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, OutboxFolder, Source, Url, identity
-from thidua.client._neutral_names import with_neutral_names
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo, localised
+from thidua.client.neutral_names import with_neutral_names
 from thidua.client.validation import faults_in
 from thidua.errors import RejectError
 from thidua.excel.evidence import beside
 from thidua.excel.faults import ExcelMissingError
 from thidua.excel.importing import OutboxSending, Sent, send_all
 from thidua.excel.rules import Kind, Named, RawEvent, Rules, gather, read_events
+from thidua.given_files import read_file
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from thidua.excel.checking import Report

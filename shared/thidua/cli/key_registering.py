@@ -9,10 +9,6 @@ from typing import Annotated
 
 import typer
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import localised
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -27,7 +23,11 @@ from thidua.cli.answers import (
     note,
 )
 from thidua.cli.custody import finish, publish
+from thidua.cli.help import command_help
+from thidua.cli.terminal import localised
 from thidua.client.key_request import KeyRequest
+from thidua.given_files import read_file
+from thidua.language import both, concat
 from thidua.text_files import as_utf8
 
 Line = Annotated[

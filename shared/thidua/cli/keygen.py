@@ -9,14 +9,14 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat
-from thidua.cli._help import command_help
 from thidua.cli.answers import note
+from thidua.cli.help import command_help
 from thidua.cli.keys import write_key
 from thidua.client.identity import of_form
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR
 from thidua.deciding.log_index import service_source
+from thidua.language import both, concat
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
 

@@ -9,12 +9,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from thidua._language import both, concat
-from thidua._ownership import copy_owner
-from thidua.cli._help import command_help
-from thidua.cli._invite import invite
-from thidua.cli._join import join
-from thidua.cli._key_leaks import leaked
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -34,12 +28,18 @@ from thidua.cli.answers import (
     show,
     typed_passphrase,
 )
+from thidua.cli.help import command_help
+from thidua.cli.invite import invite
+from thidua.cli.join import join
+from thidua.cli.key_leaks import leaked
 from thidua.cli.key_registering import register
 from thidua.client.identity import change_settings, of_form, read_key
 from thidua.client.outbox import State
 from thidua.contracts import SERVICES
 from thidua.contracts.units import KeyRotated
+from thidua.language import both, concat
 from thidua.operating_system import open_private
+from thidua.ownership import copy_owner
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
 if TYPE_CHECKING:

@@ -7,8 +7,6 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat
-from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -28,9 +26,11 @@ from thidua.cli.answers import (
     note,
     show,
 )
-from thidua.client._holds import is_signer_fault
-from thidua.client._results import time_waited
+from thidua.cli.help import command_help
+from thidua.client.holds import is_signer_fault
 from thidua.client.outbox import Outbox
+from thidua.client.results import time_waited
+from thidua.language import both, concat
 
 app = typer.Typer(
     help=both(

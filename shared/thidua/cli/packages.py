@@ -8,8 +8,6 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat
-from thidua.cli._help import command_help
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -25,8 +23,10 @@ from thidua.cli.answers import (
     note,
     show,
 )
+from thidua.cli.help import command_help
 from thidua.client.packages import import_package, make_package, read_package, told_of
 from thidua.clock import WallClock
+from thidua.language import both, concat
 from thidua.signing.keys import VerifyingKey
 
 app = typer.Typer(

@@ -17,9 +17,8 @@ from typing import Annotated, Any
 import typer
 from pydantic import ValidationError
 
-from thidua._language import both, concat
-from thidua.cli._help import command_help
 from thidua.cli.answers import KeyFile, Kid, LostLettersError, Origin, identity
+from thidua.cli.help import command_help
 from thidua.cli.keys import write_new
 from thidua.client.personal_data import (
     REF_BYTES,
@@ -31,6 +30,7 @@ from thidua.client.personal_data import (
     misformed,
 )
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.signing.base64url import encode_base64url
 from thidua.text_files import as_utf8, has_lost_letters
 

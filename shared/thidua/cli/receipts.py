@@ -11,11 +11,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
-from thidua._os_errors import os_reason
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -29,7 +24,9 @@ from thidua.cli.answers import (
     note,
     show,
 )
-from thidua.client._receipt_files import (
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
+from thidua.client.receipt_files import (
     KeptReceipts,
     ReceiptFileError,
     countersign,
@@ -37,6 +34,9 @@ from thidua.client._receipt_files import (
 )
 from thidua.client.receipts import parse_receipt
 from thidua.errors import MalformedError, SignatureError
+from thidua.given_files import read_file
+from thidua.language import both, concat
+from thidua.os_errors import os_reason
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import Algorithm, VerifyingKey
 from thidua.text_files import as_utf8
@@ -312,10 +312,10 @@ def _load_receipts(receipt: str, settings: Identity) -> KeptReceipts:
 def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json: bool) -> None:
     """Verify the log's archive, which also authenticates the door's key, and report whether it agrees with the receipts."""
     # Imported here, so that the other commands do not load the verifier.
-    from thidua.audit._review import PublisherEvidence  # noqa: PLC0415 - slow to import
     from thidua.audit.checks import Verdict  # noqa: PLC0415 - slow to import
+    from thidua.audit.review import PublisherEvidence  # noqa: PLC0415 - slow to import
     from thidua.audit.verifying import Task, policy_in, verify  # noqa: PLC0415 - slow to import
-    from thidua.cli._archive_source import exit_on_archive_error  # noqa: PLC0415 - slow to import
+    from thidua.cli.archive_source import exit_on_archive_error  # noqa: PLC0415 - slow to import
     from thidua.cli.verify import EXIT_NOT_CHECKED  # noqa: PLC0415 - slow to import
 
     judges = tuple(point.load() for point in entry_points(group="thidua.judges"))

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from thidua._language import both, concat
 from thidua.cli import custody
 from thidua.cli.custody import Read, Where, read_log
 from thidua.custody.trustee import TrusteeDesk
 from thidua.custody.verified_log import root_at
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

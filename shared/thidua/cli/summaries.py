@@ -7,7 +7,7 @@ from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
 
-from thidua._language import both
+from thidua.language import both
 
 
 def summary(place: str) -> str:

@@ -8,9 +8,6 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo, localised
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -39,7 +36,9 @@ from thidua.cli.custody import (
     publish,
     store_name,
 )
+from thidua.cli.help import command_help
 from thidua.cli.seats import Office, seated
+from thidua.cli.terminal import echo, localised
 from thidua.client.outbox import State
 from thidua.contracts import secret_ballots as s
 from thidua.custody.key_ceremony import OtherKeysError, drilled, next_step
@@ -47,8 +46,9 @@ from thidua.custody.key_store import forget_in_store
 from thidua.custody.record import OtherElectionError
 from thidua.custody.recount import Counted, check_fixed, recount
 from thidua.errors import RejectError
-from thidua.voting._spoken_code import is_spoken_code, spoken_code
+from thidua.language import both, concat
 from thidua.voting.canonical import hex_hash
+from thidua.voting.spoken_code import is_spoken_code, spoken_code
 from thidua.voting.tally import read_partial_decryption
 
 PAUSE = 3.0

@@ -10,19 +10,20 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat, join, labelled
-from thidua.audit._coverage import format_coverage
-from thidua.audit._file_review import hash_files
-from thidua.audit._honours import read_workbook
-from thidua.audit._installed import task_with_installed_rules
-from thidua.audit._paper_differences import (
+from thidua.audit.checks import CHECKS, Result, Verdict
+from thidua.audit.coverage import format_coverage
+from thidua.audit.disclosed import RowFound, bring
+from thidua.audit.file_review import hash_files
+from thidua.audit.honours import read_workbook
+from thidua.audit.installed import task_with_installed_rules
+from thidua.audit.paper_differences import (
     describe_blanks,
     describe_differences,
     list_cut_statements,
 )
-from thidua.audit._paper_files import find_papers_among_attachments, read_papers
-from thidua.audit._review import PublisherEvidence
-from thidua.audit._verdict import (
+from thidua.audit.paper_files import find_papers_among_attachments, read_papers
+from thidua.audit.review import PublisherEvidence
+from thidua.audit.verdict import (
     describe_key_replacements,
     describe_steps,
     distinct_changes,
@@ -31,14 +32,12 @@ from thidua.audit._verdict import (
     offer_rebuilt_paper,
     summarise_changes,
 )
-from thidua.audit._verdict import (
+from thidua.audit.verdict import (
     format_answer as _format_answer,
 )
-from thidua.audit.checks import CHECKS, Result, Verdict
-from thidua.audit.disclosed import RowFound, bring
 from thidua.audit.verifying import Verified, verify
-from thidua.cli import _archive_source
-from thidua.cli._archive_source import (
+from thidua.cli import archive_source
+from thidua.cli.archive_source import (
     FingerprintOption,
     PolicyOption,
     ReadTokenOption,
@@ -47,13 +46,14 @@ from thidua.cli._archive_source import (
     open_archive,
     verdict_exit_code,
 )
-from thidua.cli._help import command_help
-from thidua.cli._progress import progress_bar
-from thidua.cli._terminal import chosen_language, echo
-from thidua.client._receipt_files import read_receipt_files
+from thidua.cli.help import command_help
+from thidua.cli.progress import progress_bar
+from thidua.cli.terminal import chosen_language, echo
+from thidua.client.receipt_files import read_receipt_files
+from thidua.language import both, concat, join, labelled
 
-EXIT_FAILS = _archive_source.EXIT_FAILS
-EXIT_NOT_CHECKED = _archive_source.EXIT_NOT_CHECKED
+EXIT_FAILS = archive_source.EXIT_FAILS
+EXIT_NOT_CHECKED = archive_source.EXIT_NOT_CHECKED
 
 VERDICT_LABELS = {
     Verdict.HOLDS: "✓ " + both("đúng", "passed"),

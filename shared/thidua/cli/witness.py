@@ -10,11 +10,11 @@ from typing import Annotated
 
 import typer
 
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.client.identity import KeyFileError, SettingValueError, read_key
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 from thidua.signing.keys import Algorithm
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import COSIGNATURE, LOG, NoteKey, NoteSigner

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
-from thidua._os_errors import os_reason
-from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER, is_challenge
+from thidua.client.access import ACCESS_HEADER, CLIENT_TOKEN_HEADER, is_challenge
 from thidua.errors import RejectError
+from thidua.given_files import read_file
+from thidua.language import both, concat
+from thidua.os_errors import os_reason
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:

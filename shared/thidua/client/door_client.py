@@ -12,10 +12,8 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 
-from thidua._language import both, concat
-from thidua._network import CertificateError, Transport
-from thidua.client._access import sign_session
-from thidua.client._answers import (
+from thidua.client.access import sign_session
+from thidua.client.answers import (
     NoVerdictError,
     has_fields,
     is_problem,
@@ -23,15 +21,17 @@ from thidua.client._answers import (
     read_answer,
     wrong_clock,
 )
-from thidua.client._holds import is_signer_fault, problem_reason
-from thidua.client._retry_after import parse_retry_after
-from thidua.client._type_names import closest_type
 from thidua.client.client_proof import ClientProof
+from thidua.client.holds import is_signer_fault, problem_reason
 from thidua.client.receipts import RECEIPT_TYP
+from thidua.client.retry_after import parse_retry_after
+from thidua.client.type_names import closest_type
 from thidua.clock import format_instant
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, RetryError
+from thidua.language import both, concat
+from thidua.network import CertificateError, Transport
 from thidua.signing import parse_jws, sign
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import Checkpoint, read_checkpoint

@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, TypeVar
 
 from pydantic import Field, StringConstraints, ValidationError
 
-from thidua._language import both, concat
-from thidua.client._neutral_names import neutral_name
+from thidua.client.neutral_names import neutral_name
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Name, Sha256, Value
 from thidua.errors import MalformedError, RejectError
+from thidua.language import both, concat
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import ParsedJws, SigningKey, parse_jws, parse_payload, sign

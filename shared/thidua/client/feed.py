@@ -10,22 +10,22 @@ from typing import TYPE_CHECKING, Any, Final, Protocol, Self
 import httpx
 from pydantic import BaseModel, ConfigDict, ValidationError
 
-from thidua._language import Language, both, concat, in_language
-from thidua._network import Transport
-from thidua.client._answers import (
+from thidua.client.answers import (
     NoVerdictError,
     has_fields,
     is_problem,
     naming_certificate,
     read_answer,
 )
-from thidua.client._cursor_trail import CursorTrail, position_of
-from thidua.client._feed_event import FeedEvent, of_type
-from thidua.client._long_polls import LongPolls
-from thidua.client._retry_after import parse_retry_after
 from thidua.client.client_proof import ClientProof
+from thidua.client.cursor_trail import CursorTrail, position_of
+from thidua.client.feed_event import FeedEvent, of_type
+from thidua.client.long_polls import LongPolls
+from thidua.client.retry_after import parse_retry_after
 from thidua.contracts.units import LogRestored
 from thidua.errors import RejectError, RetryError, StopError, ThiduaError
+from thidua.language import Language, both, concat, in_language
+from thidua.network import Transport
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator

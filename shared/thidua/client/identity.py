@@ -14,16 +14,16 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
-from thidua._os_errors import os_reason
 from thidua.atomic_files import replacing
-from thidua.client._access import sign_session
+from thidua.client.access import sign_session
 from thidua.client.client_proof import ClientProof, _trust_authority, read_certificate, read_token
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient
 from thidua.errors import MalformedError, RejectError
+from thidua.given_files import read_file
+from thidua.language import both, concat
+from thidua.os_errors import os_reason
 from thidua.refusals.fact_words import _expectation
 from thidua.signing import SigningKey
 from thidua.text_files import as_utf8

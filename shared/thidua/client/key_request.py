@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Final
 
 from pydantic import ValidationError
 
-from thidua._language import both, concat
 from thidua.contracts import taken_by
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.errors import MalformedError, RejectError, SignatureError
+from thidua.language import both, concat
 from thidua.signing import SigningKey, VerifyingKey, check_possession, possession_proof
 
 if TYPE_CHECKING:

@@ -19,21 +19,21 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import both
-from thidua._os_errors import os_reason
-from thidua._ownership import create_for_folder_owner
-from thidua.client._call import stop_if_cancelled
-from thidua.client._holds import is_signer_fault
-from thidua.client._outgoing import Outgoing
-from thidua.client._repeats import RETURN_REASON, event_to_send, latest_about_item
+from thidua.client.call import stop_if_cancelled
 from thidua.client.door_client import NoTypeError
+from thidua.client.holds import is_signer_fault
 from thidua.client.outbox_state import IN_LOG, Item, NewerOutboxError, State, Version
 from thidua.client.outbox_store import CORRECTIONS_VERSION, JOURNAL, UNSENT_STATES, OutboxStore
+from thidua.client.outgoing import Outgoing
+from thidua.client.repeats import RETURN_REASON, event_to_send, latest_about_item
 from thidua.clock import format_instant, parse_rfc3339
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import MalformedError, RejectError, SignatureError
 from thidua.journal import JournalUnwritableError, held
+from thidua.language import both
+from thidua.os_errors import os_reason
+from thidua.ownership import create_for_folder_owner
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import parse_jws

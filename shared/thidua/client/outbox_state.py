@@ -6,12 +6,12 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from thidua._language import both
-from thidua.client._neutral_names import repeats
+from thidua.client.neutral_names import repeats
 from thidua.clock import parse_rfc3339
 from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import StopError
+from thidua.language import both
 
 if TYPE_CHECKING:
     from datetime import datetime

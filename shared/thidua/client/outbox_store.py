@@ -13,9 +13,6 @@ import sqlite3
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both, concat
-from thidua._os_errors import os_reason
-from thidua._ownership import create_for_folder_owner
 from thidua.client.outbox_state import Holding, NewerOutboxError
 from thidua.clock import format_instant
 from thidua.errors import StopError
@@ -26,7 +23,10 @@ from thidua.journal import (
     held,
     sync_folder,
 )
+from thidua.language import both, concat
 from thidua.operating_system import open_private
+from thidua.os_errors import os_reason
+from thidua.ownership import create_for_folder_owner
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -20,13 +20,13 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
-from thidua._language import both, concat, join
 from thidua.client.outbox import State
 from thidua.clock import format_instant
 from thidua.contracts import service_of
 from thidua.contracts.base import Kid, Sha256, Source
 from thidua.contracts.envelope import Envelope, EventHash
 from thidua.errors import MalformedError, RejectError, RetryError, SignatureError
+from thidua.language import both, concat, join
 from thidua.signing import MAX_TOKEN_BYTES, parse_jws, sign
 
 if TYPE_CHECKING:

@@ -17,7 +17,6 @@ from typing import Annotated, Final, Literal
 
 from pydantic import AfterValidator, Field, StringConstraints, ValidationError
 
-from thidua._language import both, concat
 from thidua.contracts.base import (
     Code,
     Commitment,
@@ -29,6 +28,7 @@ from thidua.contracts.base import (
     Value,
 )
 from thidua.errors import MalformedError, RejectError
+from thidua.language import both, concat
 from thidua.signing import ParsedJws, SigningKey, parse_jws, parse_payload, sign
 from thidua.signing.base64url import decode_base64url
 

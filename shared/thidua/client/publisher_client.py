@@ -16,22 +16,22 @@ from datetime import UTC, date, datetime
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import both, message_of
-from thidua.client._answers import is_problem
-from thidua.client._holds import PENDING, Hold, busy_hold, hold_of, is_signer_fault
-from thidua.client._outgoing import EventId, Outgoing
+from thidua.client.answers import is_problem
 from thidua.client.door_client import (
     DoorBusyError,
     DoorClient,
     DoorUnreachableError,
 )
+from thidua.client.holds import PENDING, Hold, busy_hold, hold_of, is_signer_fault
 from thidua.client.outbox import State
 from thidua.client.outbox_state import IN_LOG
+from thidua.client.outgoing import EventId, Outgoing
 from thidua.contracts import SERVICES, EventData
 from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RetryError, StopError, ThiduaError
 from thidua.journal import LockedError
+from thidua.language import both, message_of
 from thidua.refusals import Code, problem
 from thidua.signing.base64url import encode_base64url
 

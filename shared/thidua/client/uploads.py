@@ -11,11 +11,8 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Final
 
 import httpx
 
-from thidua._language import both, message_of
-from thidua._network import Transport
-from thidua._os_errors import os_reason
-from thidua.client._answers import NoVerdictError, has_fields, read_answer
-from thidua.client._call import pause
+from thidua.client.answers import NoVerdictError, has_fields, read_answer
+from thidua.client.call import pause
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorUnreachableError, _unreachable
 from thidua.client.evidence import (
@@ -28,6 +25,9 @@ from thidua.client.evidence import (
 )
 from thidua.clock import WallClock
 from thidua.errors import RejectError
+from thidua.language import both, message_of
+from thidua.network import Transport
+from thidua.os_errors import os_reason
 from thidua.refusals import Code
 
 if TYPE_CHECKING:

@@ -15,15 +15,15 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from thidua._language import Message, both, concat, join
-from thidua.client._pattern_messages import describe_pattern
-from thidua.client._type_names import closest_type
+from thidua.client.pattern_messages import describe_pattern
+from thidua.client.type_names import closest_type
 from thidua.contracts import CONTRACTS, Scope, service_of, wire_names
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Reason
 from thidua.contracts.envelope import SourceDocument, subject_fits
 from thidua.contracts.units import HonourRulesSetV2, HonoursDecidedV2
 from thidua.errors import RejectError
+from thidua.language import Message, both, concat, join
 from thidua.refusals import Code
 from thidua.text import first_not_nfc
 

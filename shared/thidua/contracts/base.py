@@ -24,7 +24,7 @@ from pydantic import (
 from pydantic_core import PydanticCustomError, core_schema
 
 if TYPE_CHECKING:
-    from thidua.contracts._about import About
+    from thidua.contracts.about import About
 
 
 class Role(StrEnum):

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from thidua.contracts._topics.classes import ClassesAdopted as ClassesAdopted
-from thidua.contracts._topics.classes import UnitClass as UnitClass
-from thidua.contracts._topics.classes import UnitClassed as UnitClassed
+from thidua.contracts.topics.classes import ClassesAdopted as ClassesAdopted
+from thidua.contracts.topics.classes import UnitClass as UnitClass
+from thidua.contracts.topics.classes import UnitClassed as UnitClassed
 
 ClassesEvent = ClassesAdopted | UnitClassed

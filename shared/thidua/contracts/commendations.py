@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from thidua.contracts._topics.commendations import CommendationDecided as CommendationDecided
-from thidua.contracts._topics.commendations import CommendationProposed as CommendationProposed
-from thidua.contracts._topics.commendations import CommendationRefused as CommendationRefused
-from thidua.contracts._topics.commendations import CommendationRevoked as CommendationRevoked
+from thidua.contracts.topics.commendations import CommendationDecided as CommendationDecided
+from thidua.contracts.topics.commendations import CommendationProposed as CommendationProposed
+from thidua.contracts.topics.commendations import CommendationRefused as CommendationRefused
+from thidua.contracts.topics.commendations import CommendationRevoked as CommendationRevoked
 
 CommendationsEvent = (
     CommendationProposed | CommendationDecided | CommendationRefused | CommendationRevoked

@@ -4,35 +4,35 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from thidua.contracts._about import About
-from thidua.contracts._remedy import Bilingual, NoRemedy
-from thidua.contracts._topics.inspections import InspectionPlanned as InspectionPlanned
-from thidua.contracts._topics.inspections import InspectionRecorded as InspectionRecorded
-from thidua.contracts._topics.inspections import Shortcoming as Shortcoming
-from thidua.contracts._topics.inspections import ShortcomingMended as ShortcomingMended
-from thidua.contracts._topics.movement import ExampleAdopted as ExampleAdopted
-from thidua.contracts._topics.movement import ExampleFigure as ExampleFigure
-from thidua.contracts._topics.movement import ExampleFollowed as ExampleFollowed
-from thidua.contracts._topics.movement import ExampleReported as ExampleReported
-from thidua.contracts._topics.movement import MovementApproved as MovementApproved
-from thidua.contracts._topics.movement import MovementLaunched as MovementLaunched
-from thidua.contracts._topics.pledge import PledgeConcluded as PledgeConcluded
-from thidua.contracts._topics.pledge import PledgeContinued as PledgeContinued
-from thidua.contracts._topics.pledge import PledgeDeclined as PledgeDeclined
-from thidua.contracts._topics.pledge import PledgeDiscontinued as PledgeDiscontinued
-from thidua.contracts._topics.pledge import PledgeDrafted as PledgeDrafted
-from thidua.contracts._topics.pledge import PledgeDraftedV2 as PledgeDraftedV2
-from thidua.contracts._topics.pledge import PledgeDraftedV3 as PledgeDraftedV3
-from thidua.contracts._topics.pledge import PledgeOpened as PledgeOpened
-from thidua.contracts._topics.pledge import PledgeSent as PledgeSent
-from thidua.contracts._topics.pledge import PledgeSigned as PledgeSigned
-from thidua.contracts._topics.pledge import Target as Target
-from thidua.contracts._topics.pledge import TargetResultReported as TargetResultReported
-from thidua.contracts._topics.pledge import TargetResultReportedV2 as TargetResultReportedV2
-from thidua.contracts._topics.pledge import TargetRevised as TargetRevised
-from thidua.contracts._topics.pledge import TargetRevisedV2 as TargetRevisedV2
-from thidua.contracts._topics.pledge import TargetV2 as TargetV2
+from thidua.contracts.about import About
 from thidua.contracts.base import Role
+from thidua.contracts.remedy import Bilingual, NoRemedy
+from thidua.contracts.topics.inspections import InspectionPlanned as InspectionPlanned
+from thidua.contracts.topics.inspections import InspectionRecorded as InspectionRecorded
+from thidua.contracts.topics.inspections import Shortcoming as Shortcoming
+from thidua.contracts.topics.inspections import ShortcomingMended as ShortcomingMended
+from thidua.contracts.topics.movement import ExampleAdopted as ExampleAdopted
+from thidua.contracts.topics.movement import ExampleFigure as ExampleFigure
+from thidua.contracts.topics.movement import ExampleFollowed as ExampleFollowed
+from thidua.contracts.topics.movement import ExampleReported as ExampleReported
+from thidua.contracts.topics.movement import MovementApproved as MovementApproved
+from thidua.contracts.topics.movement import MovementLaunched as MovementLaunched
+from thidua.contracts.topics.pledge import PledgeConcluded as PledgeConcluded
+from thidua.contracts.topics.pledge import PledgeContinued as PledgeContinued
+from thidua.contracts.topics.pledge import PledgeDeclined as PledgeDeclined
+from thidua.contracts.topics.pledge import PledgeDiscontinued as PledgeDiscontinued
+from thidua.contracts.topics.pledge import PledgeDrafted as PledgeDrafted
+from thidua.contracts.topics.pledge import PledgeDraftedV2 as PledgeDraftedV2
+from thidua.contracts.topics.pledge import PledgeDraftedV3 as PledgeDraftedV3
+from thidua.contracts.topics.pledge import PledgeOpened as PledgeOpened
+from thidua.contracts.topics.pledge import PledgeSent as PledgeSent
+from thidua.contracts.topics.pledge import PledgeSigned as PledgeSigned
+from thidua.contracts.topics.pledge import Target as Target
+from thidua.contracts.topics.pledge import TargetResultReported as TargetResultReported
+from thidua.contracts.topics.pledge import TargetResultReportedV2 as TargetResultReportedV2
+from thidua.contracts.topics.pledge import TargetRevised as TargetRevised
+from thidua.contracts.topics.pledge import TargetRevisedV2 as TargetRevisedV2
+from thidua.contracts.topics.pledge import TargetV2 as TargetV2
 from thidua.contracts.withdrawal import Withdrawal
 
 

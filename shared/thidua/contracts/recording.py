@@ -7,11 +7,11 @@ An event entered on a unit's behalf is called a *record*. It is an ordinary even
 
 from __future__ import annotations
 
-from thidua.contracts._topics.recording import DisputeAnswered as DisputeAnswered
-from thidua.contracts._topics.recording import RecordConfirmed as RecordConfirmed
-from thidua.contracts._topics.recording import RecordDisputed as RecordDisputed
-from thidua.contracts._topics.recording import RecordingEnded as RecordingEnded
-from thidua.contracts._topics.recording import RecordingGranted as RecordingGranted
+from thidua.contracts.topics.recording import DisputeAnswered as DisputeAnswered
+from thidua.contracts.topics.recording import RecordConfirmed as RecordConfirmed
+from thidua.contracts.topics.recording import RecordDisputed as RecordDisputed
+from thidua.contracts.topics.recording import RecordingEnded as RecordingEnded
+from thidua.contracts.topics.recording import RecordingGranted as RecordingGranted
 
 RecordingEvent = (
     RecordingGranted | RecordingEnded | RecordConfirmed | RecordDisputed | DisputeAnswered

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from thidua.contracts._declared import ABOUT, BY_WORD
-from thidua.contracts._remedy import Bilingual, NoRemedy, Remedy
 from thidua.contracts.base import Scope
+from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.contracts.registry import service_of
+from thidua.contracts.remedy import Bilingual, NoRemedy, Remedy
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

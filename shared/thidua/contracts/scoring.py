@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from thidua.contracts._topics.scoring import AdjustmentProtested as AdjustmentProtested
-from thidua.contracts._topics.scoring import AgreedScore as AgreedScore
-from thidua.contracts._topics.scoring import BonusApproved as BonusApproved
-from thidua.contracts._topics.scoring import BonusClaimed as BonusClaimed
-from thidua.contracts._topics.scoring import PointsDeducted as PointsDeducted
-from thidua.contracts._topics.scoring import ScoreReviewed as ScoreReviewed
-from thidua.contracts._topics.scoring import ScoreReviewedV2 as ScoreReviewedV2
-from thidua.contracts._topics.scoring import ScoresAgreed as ScoresAgreed
+from thidua.contracts.topics.scoring import AdjustmentProtested as AdjustmentProtested
+from thidua.contracts.topics.scoring import AgreedScore as AgreedScore
+from thidua.contracts.topics.scoring import BonusApproved as BonusApproved
+from thidua.contracts.topics.scoring import BonusClaimed as BonusClaimed
+from thidua.contracts.topics.scoring import PointsDeducted as PointsDeducted
+from thidua.contracts.topics.scoring import ScoreReviewed as ScoreReviewed
+from thidua.contracts.topics.scoring import ScoreReviewedV2 as ScoreReviewedV2
+from thidua.contracts.topics.scoring import ScoresAgreed as ScoresAgreed
 
 ScoringEvent = (
     ScoresAgreed

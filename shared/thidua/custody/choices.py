@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, Literal, TypeAlias
 
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.voting.canonical import parse, string
 
 if TYPE_CHECKING:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
 
-from thidua._language import both, concat
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import Place, places

@@ -7,10 +7,10 @@ import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from thidua._given_files import read_file
-from thidua._language import both, concat
 from thidua.atomic_files import replacing
 from thidua.errors import RejectError, RetryError
+from thidua.given_files import read_file
+from thidua.language import both, concat
 from thidua.operating_system import sync_folder
 
 if TYPE_CHECKING:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import both
 from thidua.contracts import secret_ballots as s
 from thidua.errors import StopError
+from thidua.language import both
 from thidua.voting.canonical import hex_hash
 from thidua.voting.drill import pass_drill
 from thidua.voting.group import BELENIOS_2048 as GROUP

@@ -5,8 +5,8 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

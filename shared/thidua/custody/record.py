@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from thidua._language import both, concat
 from thidua.errors import RejectError, StopError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

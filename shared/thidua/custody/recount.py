@@ -11,8 +11,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
+from thidua.language import both, concat
 from thidua.refusals.fact_phrases import Shape
 from thidua.voting.archive import roll_text
 from thidua.voting.ballots import Ballot, check_ballot, read_ballot

@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
 from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
-from thidua._language import both, concat
 from thidua.errors import MalformedError, RejectError
+from thidua.language import both, concat
 from thidua.signing.base64url import decode_base64url, encode_base64url
 from thidua.signing.strict_json import parse_payload
 

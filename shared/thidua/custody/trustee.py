@@ -12,13 +12,13 @@ import json
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import both, concat
 from thidua.custody.files import FileMissingError
 from thidua.custody.record import OtherElectionError, OtherHistoryError, Record, Seen
 from thidua.custody.sealing import STRONG, Cost
 from thidua.custody.secret_store import Keeping
 from thidua.errors import RejectError
 from thidua.journal import Journal
+from thidua.language import both, concat
 from thidua.voting.canonical import hex_hash, written
 from thidua.voting.group import group_named
 from thidua.voting.key_generation import Party, draw_party

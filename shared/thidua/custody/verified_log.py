@@ -10,7 +10,7 @@ from thidua.audit.fetching import fetch
 from thidua.audit.rejudging import Rejudging
 from thidua.audit.verified_archive import HeldFolder, hold
 from thidua.audit.verifying import policy_in
-from thidua.custody._key_issuers import KeyIssuers
+from thidua.custody.key_issuers import KeyIssuers
 from thidua.log.entry import read_entry
 from thidua.signing.base64url import encode_base64url
 from thidua.tlog.faults import ArchiveFaultError

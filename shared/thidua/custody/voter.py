@@ -12,13 +12,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
-from thidua._language import both, concat
 from thidua.custody.files import FileMissingError
 from thidua.custody.record import NewerRecordError, OtherElectionError
 from thidua.custody.sealing import STRONG, Cost
 from thidua.custody.secret_store import Keeping
 from thidua.errors import RejectError
 from thidua.journal import Journal
+from thidua.language import both, concat
 from thidua.voting.challenge import prepare_ballot
 from thidua.voting.credentials import draw_credential, open_credential, prove_registration
 

@@ -13,13 +13,6 @@ from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError, as_event, read_envelope
-from thidua.deciding._rule_versions import SECRET_VALUES_NEVER_STORED_SINCE
-from thidua.deciding._service_keys import (
-    ServiceKeyRevokedError,
-    ServiceKeyUnregisteredError,
-    find_service_kid,
-    is_revoked,
-)
 from thidua.deciding.derived_events import OwnIdUsedError, Voice, derived_id, derived_payload
 from thidua.deciding.judge import DerivedEvent, Refused
 from thidua.deciding.log_control import LOG_CONTROL_EVENTS, check_log_control_event
@@ -30,6 +23,13 @@ from thidua.deciding.log_index import (
     id_key,
     open_jws,
     service_key_id,
+)
+from thidua.deciding.rule_versions import SECRET_VALUES_NEVER_STORED_SINCE
+from thidua.deciding.service_keys import (
+    ServiceKeyRevokedError,
+    ServiceKeyUnregisteredError,
+    find_service_kid,
+    is_revoked,
 )
 from thidua.deciding.state import Folded
 from thidua.log import NewEntry, Receipt

@@ -14,9 +14,9 @@ from thidua.contracts.remedies import (
     withdrawn_event_type,
 )
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding._rule_versions import LATER_TYPES_UNKNOWN_TO_WITHDRAWALS_SINCE
 from thidua.deciding.judge import Refused, role_required
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.rule_versions import LATER_TYPES_UNKNOWN_TO_WITHDRAWALS_SINCE
 from thidua.refusals import Code
 
 if TYPE_CHECKING:

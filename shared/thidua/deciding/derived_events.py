@@ -11,10 +11,10 @@ import json
 import uuid
 from typing import TYPE_CHECKING, Final, Protocol
 
-from thidua._language import both, concat
 from thidua.clock import format_ms
 from thidua.deciding.log_index import service_source
 from thidua.errors import StopError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from thidua.contracts import EventData

@@ -14,20 +14,20 @@ from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.deciding import _invitations
-from thidua.deciding._key_offices import former_office_changes, key_office_changes
-from thidua.deciding._name_changes import name_changes
-from thidua.deciding._officers import STATUS_AFTER, OfficerDecision, day_of
-from thidua.deciding._read_tokens import ReadToken
-from thidua.deciding._recording_state import apply_permission_change
-from thidua.deciding._typing_errors import STATEMENT_LASTS
+from thidua.deciding import invitations
 from thidua.deciding.frozen import omit, replace
+from thidua.deciding.key_offices import former_office_changes, key_office_changes
+from thidua.deciding.name_changes import name_changes
+from thidua.deciding.officers import STATUS_AFTER, OfficerDecision, day_of
+from thidua.deciding.read_tokens import ReadToken
+from thidua.deciding.recording_state import apply_permission_change
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
 from thidua.deciding.registry_items import (
     apply_restructuring,
     latest_membership,
     registry_without_event,
 )
+from thidua.deciding.typing_errors import STATEMENT_LASTS
 
 OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
     {
@@ -274,15 +274,15 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             old = registry.keys[data.kid]
             revoked = replace(old, status="revoked", suspect_from=data.suspect_from)
             keys = {**registry.keys, old.kid: revoked}
-            return _invitations.revoke_invitations_issued_by_key(
+            return invitations.revoke_invitations_issued_by_key(
                 replace(registry, keys=keys), old.kid
             )
         case u.InvitationIssued():
-            return _invitations.with_invitation_issued(registry, data, event)
+            return invitations.with_invitation_issued(registry, data, event)
         case u.InvitationAccepted():
-            return _invitations.with_invitation_accepted(registry, data)
+            return invitations.with_invitation_accepted(registry, data)
         case u.InvitationRevoked():
-            return _invitations.with_invitation_revoked(registry, data.invitation)
+            return invitations.with_invitation_revoked(registry, data.invitation)
         case u.ReadTokenIssued():
             token = ReadToken(data.name, data.purpose, data.valid_to)
             return replace(registry, read_tokens={**registry.read_tokens, data.digest: token})

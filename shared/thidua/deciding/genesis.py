@@ -15,7 +15,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from thidua._language import message_of
 from thidua.clock import format_ms
 from thidua.contracts import SERVICES, Event, EventData, taken_by
 from thidua.contracts.units import (
@@ -34,6 +33,7 @@ from thidua.deciding.log_index import (
     service_source,
 )
 from thidua.errors import RejectError
+from thidua.language import message_of
 from thidua.log.entry import write_recorded
 from thidua.signing import (
     SigningKey,

@@ -12,12 +12,12 @@ from datetime import date, datetime
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from thidua.contracts import Event, EventData, Role
-from thidua.deciding._rule_versions import (
+from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputies, acting_deputy
+from thidua.deciding.rule_versions import (
     EARLY_DATES_REFUSED_SINCE,
     REFUSAL_NAMES_EVERY_DEPUTY_SINCE,
     REFUSAL_NAMES_OFFICERS_SINCE,
 )
-from thidua.deciding.registry import Frame, Registry, acting_chair, acting_deputies, acting_deputy
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import Bilingual, both
 from thidua.errors import StopError
+from thidua.language import Bilingual, both
 
 if TYPE_CHECKING:
     from thidua.deciding.registry import Registry

@@ -12,8 +12,8 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua.contracts import CONTRACTS, Event, EventData, taken_by, wire_names
-from thidua.deciding._recording_state import SUBMITTED_ONCE
 from thidua.deciding.judge import Recorded
+from thidua.deciding.recording_state import SUBMITTED_ONCE
 from thidua.refusals import Code
 
 if TYPE_CHECKING:

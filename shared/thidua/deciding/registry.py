@@ -20,19 +20,19 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
-from thidua.deciding._dated_officers import has_later_steps, steps_until, with_promotions
-from thidua.deciding._name_changes import NameChange
-from thidua.deciding._read_tokens import ReadToken
-from thidua.deciding._recording_state import RecordingPermissions
-from thidua.deciding._rule_versions import (
+from thidua.deciding.dated_officers import has_later_steps, steps_until, with_promotions
+from thidua.deciding.frozen import replace
+from thidua.deciding.name_changes import NameChange
+from thidua.deciding.read_tokens import ReadToken
+from thidua.deciding.recording_state import RecordingPermissions
+from thidua.deciding.rule_versions import (
     CHAIR_SUCCESSION_SINCE,
     DEPUTY_ACTS_UNTIL_RECOGNITION_SINCE,
     MEMBERS_OF_THE_CYCLE_YEAR_SINCE,
     SUCCESSOR_ACTS_FROM_ITS_DAY_SINCE,
 )
-from thidua.deciding.frozen import replace
-from thidua.words._years import year_dates
 from thidua.words.terms import Terms, by_name
+from thidua.words.years import year_dates
 
 __all__ = [
     "Frame",

@@ -8,8 +8,8 @@ from types import MappingProxyType
 from typing import Any, Generic, TypeVar
 
 from thidua.contracts import CONTRACTS, Event, EventData
-from thidua.contracts._versions import all_wire_names
 from thidua.contracts.units import ClockCorrected, InvitationIssued
+from thidua.contracts.versions import all_wire_names
 from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_registry
 from thidua.deciding.judge import Judge
 from thidua.deciding.judge_versions import version_in_force

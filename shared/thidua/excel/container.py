@@ -14,8 +14,8 @@ import zlib
 from dataclasses import dataclass
 from typing import Final
 
-from thidua.excel._pruning import without_trailing_empty_rows
 from thidua.excel.faults import SheetCode, WorkbookError
+from thidua.excel.pruning import without_trailing_empty_rows
 from thidua.excel.scanning import SheetFacts, elements, sheet_facts, string_lengths
 from thidua.excel.showing import number_formats
 

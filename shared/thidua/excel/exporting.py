@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from thidua._language import both, concat
 from thidua.contracts import event_of
 from thidua.errors import RejectError
 from thidua.excel.checking import check
 from thidua.excel.forms import FORMS, newest
 from thidua.excel.template import filled
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, Final
 
-from thidua._language import both
 from thidua.errors import RejectError, StopError
+from thidua.language import both
 
 FAULTS_SHEET: Final = "Danh sách lỗi"
 """The name of the sheet that lists all errors in an annotated workbook."""

@@ -10,7 +10,7 @@ from typing import Any, Final, cast
 from thidua.contracts import EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts._pass_fail import is_pass_fail
+from thidua.contracts.pass_fail import is_pass_fail
 from thidua.excel import columns as c
 from thidua.excel import records
 from thidua.excel.columns import Column

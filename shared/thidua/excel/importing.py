@@ -7,7 +7,7 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Protocol
 
-from thidua.client._neutral_names import with_neutral_names
+from thidua.client.neutral_names import with_neutral_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

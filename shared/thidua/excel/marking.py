@@ -15,9 +15,9 @@ from xml.sax.saxutils import escape
 import openpyxl
 from openpyxl.styles import Alignment, Font, PatternFill
 
-from thidua.excel._pruning import prepare_for_editing
 from thidua.excel.container import _is_xml, _zip_workbook_parts, clean_container
 from thidua.excel.faults import FAULTS_SHEET, SheetCode, WorkbookError
+from thidua.excel.pruning import prepare_for_editing
 from thidua.excel.scanning import column_letters, column_number
 
 if TYPE_CHECKING:

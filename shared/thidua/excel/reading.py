@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from thidua.excel._layout import is_note_row, is_signature_row, is_total_row
 from thidua.excel.cells import CellFaultError, Place, Raw, is_blank, label_of, text_of
 from thidua.excel.columns import CODE_OF, Column, chosen, in_measure
 from thidua.excel.evidence import NAMED, Files, FoundFile, file_name, names_in, nowhere
 from thidua.excel.faults import Fault, SheetCode
 from thidua.excel.headings import Headings, faults_of, first_row
+from thidua.excel.layout import is_note_row, is_signature_row, is_total_row
 from thidua.excel.records import Row, Values
 
 if TYPE_CHECKING:

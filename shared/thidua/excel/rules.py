@@ -13,8 +13,6 @@ from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
 from pydantic import Field, PrivateAttr, ValidationError
 
-from thidua._given_files import read_file
-from thidua._language import both, concat, fill, message_of
 from thidua.contracts import CONTRACTS, upcast, wire_names
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -23,11 +21,13 @@ from thidua.contracts.envelope import CYCLE_SUBJECT
 from thidua.contracts.rulebook import Rounding, ScoringTableV4, parents
 from thidua.deciding.registry import regulation_in_force
 from thidua.errors import RejectError, ThiduaError
-from thidua.excel._replay import Attributes, ReplayedYear, read_attributes
 from thidua.excel.faults import quoted
+from thidua.excel.replay import Attributes, ReplayedYear, read_attributes
+from thidua.given_files import read_file
+from thidua.language import both, concat, fill, message_of
 from thidua.signing import parse_jws
 from thidua.text_files import as_utf8
-from thidua.words._targets import describe_counted_years
+from thidua.words.targets import describe_counted_years
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

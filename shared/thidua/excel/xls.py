@@ -16,13 +16,13 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 import xlrd
 
-from thidua.excel._xls_comments import COMMENT_RECORDS, CommentScanner
-from thidua.excel._xls_formulas import has_numeric_result
 from thidua.excel.compound import SIGNATURE, Compound
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import SHEET, Area, Bounds, SheetFacts
 from thidua.excel.sheet import Sheet, put
 from thidua.excel.showing import built_in_format
+from thidua.excel.xls_comments import COMMENT_RECORDS, CommentScanner
+from thidua.excel.xls_formulas import has_numeric_result
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

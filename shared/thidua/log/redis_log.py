@@ -14,7 +14,6 @@ from redis.exceptions import (
     ResponseError,
 )
 
-from thidua.log._replication import ReplicatedRedis
 from thidua.log.clock_watch import MOST_APART_MS, ClockWatch
 from thidua.log.entry import Entry, read_entry
 from thidua.log.event_log import (
@@ -40,6 +39,7 @@ from thidua.log.event_log import (
     Outline,
     Shrunk,
 )
+from thidua.log.replication import ReplicatedRedis
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -13,13 +13,13 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua._language import Bilingual
+from thidua.language import Bilingual
 from thidua.refusals.dates import in_document_form
 from thidua.refusals.fact_words import translate_fact
 from thidua.refusals.form_words import faults_in
-from thidua.words._plurals import format_sentence
-from thidua.words._years import CALENDAR
+from thidua.words.plurals import format_sentence
 from thidua.words.terms import CLUSTER
+from thidua.words.years import CALENDAR
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

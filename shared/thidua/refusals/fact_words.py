@@ -18,11 +18,11 @@ from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import Bilingual, both
+from thidua.language import Bilingual, both
 from thidua.refusals.fact_phrases import GAP, PHRASES
 from thidua.refusals.fact_steps import BY_FACT, STEPS, Phrase
-from thidua.words._plurals import format_sentence
 from thidua.words.events import EVENT_NAMES, event_name
+from thidua.words.plurals import format_sentence
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:

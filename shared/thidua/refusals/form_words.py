@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import Bilingual
+from thidua.language import Bilingual
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -18,12 +18,12 @@ from redis.exceptions import RedisError
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
 from thidua.log import clock_watch
-from thidua.log._stray_entries import StrayEntryError, blocking_id, require_issued
 from thidua.log.entry_index import EntryIndex
 from thidua.log.redis_log import RedisLog
-from thidua.service._background import BackgroundTask
-from thidua.service._committing_log import CommittingLog
-from thidua.service._decoders import InboxBatch
+from thidua.log.stray_entries import StrayEntryError, blocking_id, require_issued
+from thidua.service.background import BackgroundTask
+from thidua.service.committing_log import CommittingLog
+from thidua.service.decoders import InboxBatch
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.loop import DecisionLoop
 from thidua.service.metrics import CONTENT_TYPE
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
     from thidua.deciding import Judge
     from thidua.log import EventLog
-    from thidua.service._in_order import OrderedReader
+    from thidua.service.in_order import OrderedReader
 
 S = TypeVar("S")
 log = structlog.get_logger(__name__)

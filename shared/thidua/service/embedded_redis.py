@@ -18,9 +18,9 @@ from typing import IO, Final
 
 import redis
 
-from thidua._language import both, concat
 from thidua.errors import StopError
-from thidua.service._exits import describe_exit
+from thidua.language import both, concat
+from thidua.service.exits import describe_exit
 
 LOOPBACK: Final = "127.0.0.1"
 START_SECONDS: Final = 300.0

@@ -26,8 +26,6 @@ import structlog
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.units import ClockCorrected
-from thidua.deciding._sandbox_time import LAST_ARRIVAL_MS
-from thidua.deciding._service_keys import ServiceKeyRevokedError, ServiceKeyUnregisteredError
 from thidua.deciding.batch import (
     BatchDecider,
     DecidedBatch,
@@ -39,6 +37,8 @@ from thidua.deciding.batch import (
 )
 from thidua.deciding.judge import state_fault
 from thidua.deciding.log_index import ServiceState, datetime_from_ms
+from thidua.deciding.sandbox_time import LAST_ARRIVAL_MS
+from thidua.deciding.service_keys import ServiceKeyRevokedError, ServiceKeyUnregisteredError
 from thidua.errors import GateClosedError, LogShrunkError
 from thidua.log import (
     AppendAnswer,
@@ -53,16 +53,16 @@ from thidua.log import (
     Shrunk,
     UnloggedAnswer,
 )
-from thidua.log._stray_entries import require_issued
 from thidua.log.entry import arrival_of, read_entry
 from thidua.log.names import parse_stream_id
 from thidua.log.redis_log import RedisLog
+from thidua.log.stray_entries import require_issued
 from thidua.refusals import problem
 from thidua.refusals.fact_steps import Phrase
-from thidua.service._arrival_order import ArrivalOrder
-from thidua.service._committing_log import CommittingLog
-from thidua.service._event_lines import DecisionLines
-from thidua.service._key_registration import date_back, find_registrations
+from thidua.service.arrival_order import ArrivalOrder
+from thidua.service.committing_log import CommittingLog
+from thidua.service.event_lines import DecisionLines
+from thidua.service.key_registration import date_back, find_registrations
 from thidua.service.metrics import DecidingMetrics
 from thidua.service.recall import HistoryLoader, _retry_if_archive_unreachable
 from thidua.service.tracing import BatchSpans

@@ -18,8 +18,8 @@ from prometheus_client.exposition import CONTENT_TYPE_PLAIN_0_0_4, generate_late
 from redis.exceptions import RedisError
 
 from thidua.clock import WallClock
-from thidua.service._background import BackgroundTasks
-from thidua.service._optional_settings import rejections
+from thidua.service.background import BackgroundTasks
+from thidua.service.optional_settings import rejections
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping

@@ -11,13 +11,13 @@ import asyncio
 from itertools import count
 from typing import TYPE_CHECKING, Final
 
-from thidua.service._background import BackgroundTask
+from thidua.service.background import BackgroundTask
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from thidua.log import EventLog
-    from thidua.service._in_order import OrderedReader
+    from thidua.service.in_order import OrderedReader
 
 LOOK_SECONDS: Final = 0.02
 """The interval in seconds at which the consumers' positions are polled while entries arrive."""

@@ -9,12 +9,12 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final, Generic, TypeVar
 
-from thidua._language import both, message_of
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.log_index import Link, ServiceState, id_key
 from thidua.deciding.state import CycleAtRestError
 from thidua.errors import LogTrimmedError, RetryError
+from thidua.language import both, message_of
 from thidua.service.indexing import PAGE, complete, entries_under, read_all, standing
 from thidua.signing import parse_jws
 

@@ -14,7 +14,7 @@ from pydantic_settings import (
 )
 
 from thidua.errors import SettingsError
-from thidua.service._bucket import BucketAddress
+from thidua.service.bucket import BucketAddress
 
 if TYPE_CHECKING:
     from pydantic.fields import FieldInfo

@@ -6,8 +6,8 @@ import ssl
 from enum import Enum
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both
 from thidua.errors import StopError
+from thidua.language import both
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

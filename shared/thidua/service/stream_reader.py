@@ -15,23 +15,23 @@ from redis.exceptions import BusyLoadingError, RedisError
 from redis.exceptions import ConnectionError as RedisConnectionError
 from redis.exceptions import TimeoutError as RedisTimeoutError
 
-from thidua.log._replication import ReplicatedRedis
-from thidua.service._in_order import BACK_OFF as BACK_OFF
-from thidua.service._in_order import (
+from thidua.log.replication import ReplicatedRedis
+from thidua.service.in_order import BACK_OFF as BACK_OFF
+from thidua.service.in_order import (
     BATCHES_WITHOUT_GROUP,
     OrderedReader,
     OrderedRouter,
     raw_entries,
 )
-from thidua.service._in_order import POLL_MS as POLL_MS
-from thidua.service._in_order import SEVERAL as SEVERAL
-from thidua.service._in_order import TRACEPARENT as TRACEPARENT
-from thidua.service._in_order import RawEntry as RawEntry
-from thidua.service._in_order import log as log
-from thidua.service._in_order import traces_of as traces_of
-from thidua.service._redis_connections import translate_closed_sockets
-from thidua.service._sentinel import SentinelUrl, is_sentinel_url
-from thidua.service._sentinel_client import SentinelBroker, new_sentinel_client
+from thidua.service.in_order import POLL_MS as POLL_MS
+from thidua.service.in_order import SEVERAL as SEVERAL
+from thidua.service.in_order import TRACEPARENT as TRACEPARENT
+from thidua.service.in_order import RawEntry as RawEntry
+from thidua.service.in_order import log as log
+from thidua.service.in_order import traces_of as traces_of
+from thidua.service.redis_connections import translate_closed_sockets
+from thidua.service.sentinel import SentinelUrl, is_sentinel_url
+from thidua.service.sentinel_client import SentinelBroker, new_sentinel_client
 from thidua.service.store_faults import StoreFault, StoreRefusedError, fault_of
 
 if TYPE_CHECKING:

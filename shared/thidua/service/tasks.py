@@ -7,7 +7,7 @@ from typing import Any
 
 import structlog
 
-from thidua._cancellation import cancel_until_done
+from thidua.cancellation import cancel_until_done
 
 log = structlog.get_logger(__name__)
 

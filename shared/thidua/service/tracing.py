@@ -100,7 +100,7 @@ class Tracing:
         from opentelemetry.sdk.trace.sampling import TraceIdRatioBased  # noqa: PLC0415 - only needed for tracing
         from requests import Session  # noqa: PLC0415 - only needed for tracing
 
-        from thidua._network import is_local  # noqa: PLC0415 - only needed for tracing
+        from thidua.network import is_local  # noqa: PLC0415 - only needed for tracing
 
         # One line for a batch that could not be sent is enough.
         logging.getLogger("opentelemetry.exporter").setLevel(logging.ERROR)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, Protocol
 
-from thidua.client._access import ACCESS_HEADER
+from thidua.client.access import ACCESS_HEADER
 from thidua.errors import LogTrimmedError
 from thidua.log.entry import Entry, read_entry
 from thidua.log.names import Names

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from thidua.testing import _scratch_redis
+from thidua.testing import scratch_redis
 from thidua.testing.servers import Server, postgres_server, redis_server
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 @pytest.fixture(scope="session")
 def running_redis() -> Iterator[Server]:
     """Provide the Redis server shared by the test session."""
-    with redis_server() as server, _scratch_redis.borrow(server):
+    with redis_server() as server, scratch_redis.borrow(server):
         yield server
 
 
@@ -49,7 +49,7 @@ def redis_url(running_redis: Server, request: pytest.FixtureRequest) -> str:
     if the database held keys before the tests first used it.
     """
     _record_server(request, "Redis", running_redis)
-    _scratch_redis.empty(running_redis)
+    scratch_redis.empty(running_redis)
     return running_redis.url
 
 

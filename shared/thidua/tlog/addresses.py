@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from thidua.tlog._key_fingerprint import LOG_KEY
-from thidua.tlog._log_keys import LOG_KEYS
 from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.key_fingerprint import LOG_KEY
+from thidua.tlog.log_keys import LOG_KEYS
 from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.partial_tiles import read_tile
 from thidua.tlog.prints import FOLDER as PRINTS

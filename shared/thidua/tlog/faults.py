@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError, StopError
+from thidua.language import both, concat
 
 
 class ArchiveFaultError(RejectError):

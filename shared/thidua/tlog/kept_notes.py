@@ -14,8 +14,8 @@ import zlib
 from gzip import compress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from thidua._os_errors import os_reason
 from thidua.atomic_files import write_whole
+from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.tiles import read_inside

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both, english
+from thidua.language import both, english
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import HASH_SIZE, leaf_hash, root_of
 from thidua.tlog.tiles import (

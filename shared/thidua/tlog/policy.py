@@ -10,8 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both, concat, english
 from thidua.errors import StopError
+from thidua.language import both, concat, english
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import COSIGNATURE, LOG, NoteKey
 

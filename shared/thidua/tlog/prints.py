@@ -16,10 +16,10 @@ from functools import cache
 from importlib.resources import files
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from thidua._language import Bilingual
-from thidua.tlog._release_ranges import last_releases
+from thidua.language import Bilingual
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import read_note
+from thidua.tlog.release_ranges import last_releases
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

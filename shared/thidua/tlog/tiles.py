@@ -8,10 +8,10 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from thidua._language import both, english
-from thidua._os_errors import os_reason
+from thidua.language import both, english
 from thidua.log.entry import MAX_ENTRY_BYTES
 from thidua.operating_system import open_untrusted
+from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import EMPTY_ROOT, HASH_SIZE, node_hash, root_of, split
 

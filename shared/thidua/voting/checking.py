@@ -6,10 +6,10 @@ import multiprocessing
 from concurrent.futures import ProcessPoolExecutor
 from typing import TYPE_CHECKING, Final
 
-from thidua._worker_pools import limit_workers, reporting_lost_workers, usable_cores
 from thidua.voting.ballots import Ballot, check_ballot, read_ballot
 from thidua.voting.election import read_election
 from thidua.voting.faults import BallotFaultError
+from thidua.worker_pools import limit_workers, reporting_lost_workers, usable_cores
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

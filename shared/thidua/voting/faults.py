@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.refusals.fact_words import _expectation
 
 

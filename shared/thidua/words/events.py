@@ -5,7 +5,7 @@ from __future__ import annotations
 import string
 from typing import Final, NamedTuple
 
-from thidua.contracts._declared import ABOUT
+from thidua.contracts.declared import ABOUT
 
 
 class EventWords(NamedTuple):

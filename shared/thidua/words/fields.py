@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from thidua.contracts._declared import ABOUT, BY_WORD
-from thidua.words._field_words import KIND_NAME
-from thidua.words._field_words import FieldWords as FieldWords
-from thidua.words._field_words import Known as Known
+from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.words.codes import Word
+from thidua.words.field_words import KIND_NAME
+from thidua.words.field_words import FieldWords as FieldWords
+from thidua.words.field_words import Known as Known
 
 _REASON: Final = FieldWords(
     "Lý do",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from thidua.contracts._declared import ABOUT, BY_WORD
+from thidua.contracts.declared import ABOUT, BY_WORD
 
 MENDING: Final[dict[str, tuple[str, str]]] = {
     name: (note.vi, note.en) for name, kind in BY_WORD.items() if (note := ABOUT[kind.TYPE].mending)

@@ -6,7 +6,7 @@ import re
 from datetime import date
 from typing import Final, NamedTuple
 
-from thidua.words._years import YearKind, year_dates
+from thidua.words.years import YearKind, year_dates
 
 _DEFAULT_TERM_PATTERN: Final = re.compile("Cụm trưởng|Cụm phó|CỤM|Cụm|cụm|Giám đốc(?! Sở)")
 

@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from services.tools.scenarios.sandbox import JUDGES
-from thidua.audit._review import PublisherEvidence
+from thidua.audit.review import PublisherEvidence
 from thidua.audit.verifying import Task, verify
-from thidua.client._receipt_files import KeptReceipts
+from thidua.client.receipt_files import KeptReceipts
 from thidua.tlog.policy import read_policy
 
 

@@ -29,7 +29,7 @@ from thidua.clock import format_ms
 from thidua.log.entry import read_entry, write_recorded
 from thidua.signing import parse_jws, sign
 from thidua.signing.base64url import encode_base64url
-from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
+from thidua.tlog.key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
 from thidua.tlog.notes import unsigned
 from thidua.tlog.policy import Policy, read_policy
 from thidua.tlog.tiles import WIDTH, TileFolder, bundle_path

@@ -33,7 +33,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Council
-from thidua.deciding._awards import CouncilVote, has_council_approved, reward_amount
+from thidua.deciding.awards import CouncilVote, has_council_approved, reward_amount
 from thidua.refusals import Code
 
 TITLES: Final = {title.code: title for title in titles()}

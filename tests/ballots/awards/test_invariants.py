@@ -26,7 +26,7 @@ from tests.units.year_2020 import titles
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded, Refused
-from thidua.deciding._awards import reward_amount
+from thidua.deciding.awards import reward_amount
 from thidua.testing.story import Story
 
 TITLES: Final = {title.code: title for title in titles()}

@@ -31,7 +31,7 @@ from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Share, TieRule, TieRuleV2
-from thidua.deciding._opaque_state import OpaqueState
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.testing.story import local
 
 

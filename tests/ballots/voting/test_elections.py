@@ -34,7 +34,7 @@ from tests.ballots.year_2020 import (
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
-from thidua.deciding._opaque_state import OpaqueState
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
 from thidua.testing.story import Story, local
 

@@ -24,7 +24,7 @@ from tests.door.evidence.store_settings import store_settings
 from tests.door.stack import CYCLE, DoorStack, running_app
 from thidua.audit.rejudging import Rejudging
 from thidua.contracts.units import FileTakenDown
-from thidua.service._commit_point import CommitPoint
+from thidua.service.commit_point import CommitPoint
 from thidua.service.embedded_redis import free_port
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until

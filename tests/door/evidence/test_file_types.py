@@ -21,8 +21,8 @@ from tests.door.evidence.files import (
     WEBP,
     archive,
 )
-from thidua._file_types import EXTENSIONS, extension_matches
 from thidua.client.evidence import name_fault
+from thidua.file_types import EXTENSIONS, extension_matches
 
 DOCX = archive(word__document_xml=b"<w/>")
 MAIN = b"application/vnd.openxmlformats-officedocument.wordprocessingml.document.main+xml"

@@ -23,9 +23,9 @@ from services.door.evidence.store import (
     store_upload,
 )
 from tests.door.evidence.files import pdf
-from thidua.service import _bucket
-from thidua.service._bucket import BucketAddress
-from thidua.service._commit_point import CommitPoint
+from thidua.service import bucket as bucket_module
+from thidua.service.bucket import BucketAddress
+from thidua.service.commit_point import CommitPoint
 from thidua.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.slow
@@ -231,7 +231,7 @@ def test_the_original_is_kept_if_its_copy_cannot_be_read_back(
 
 
 def test_a_file_too_large_for_one_request_is_created_once_in_parts(bucket, tmp_path, monkeypatch):
-    monkeypatch.setattr(_bucket, "PART_BYTES", 5 << 20)
+    monkeypatch.setattr(bucket_module, "PART_BYTES", 5 << 20)
     large = tmp_path / "large"
     large.write_bytes(FILE * 2)
     assert bucket.create_from_file("large", large)

@@ -30,8 +30,8 @@ from tests.pledges.scenarios import (
 from tests.units import year_2020 as year
 from thidua.contracts import EventData
 from thidua.contracts import pledges as p
-from thidua.contracts._pass_fail import PASS_FAIL
 from thidua.contracts.base import Deadline
+from thidua.contracts.pass_fail import PASS_FAIL
 from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded
 from thidua.refusals import Code

@@ -11,7 +11,7 @@ from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, s
 from tests.portal.site.screens import OFF_SCREEN
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
 from tests.shared.browser.actions import follow
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.invitation_link import InvitationLink
 from thidua.contracts import scoring as s
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]

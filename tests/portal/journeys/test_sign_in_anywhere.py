@@ -12,7 +12,7 @@ from tests.portal.support.joining import begin_replacing, enter_code, join, save
 from tests.shared.browser.sign_in_codes import derive_key, secret_of
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import IDENTITY, ORIGIN, Served, succeeded
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.invitation_link import InvitationLink
 
 pytestmark = pytest.mark.page
 

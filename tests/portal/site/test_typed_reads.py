@@ -13,12 +13,12 @@ from pydantic import TypeAdapter, ValidationError
 import thidua
 from tests.shared.publishing.either_client import KINDS, collect
 from thidua import reads
-from thidua.client import _typed_reads
+from thidua.client import typed_reads
 from thidua.clock import LOCAL
 
 YEAR = "BVHTTDL/BGPB/2020"
 ROUTES = {
-    name: route for name, route in vars(_typed_reads).items() if type(route) is _typed_reads.Route
+    name: route for name, route in vars(typed_reads).items() if type(route) is typed_reads.Route
 }
 FROM_ELSEWHERE_IN_THE_ANSWER = {"BALLOTS.chosen", "BALLOTS.outdated", "PLEDGE.outdated"}
 REPORT = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")
@@ -155,9 +155,9 @@ def test_a_later_servers_fields_and_states_are_accepted_and_a_changed_field_is_n
 def test_a_result_that_the_answer_lists_as_outdated_says_so():
     ballots = [{"ballot": name, "about": "co", "state": "decided"} for name in ("one", "two")]
     outdated = [{"kind": "ballot", "name": "two"}, {"kind": "pledge", "name": None}]
-    read = _typed_reads.BALLOTS.parse("", {"data": ballots, "outdated": outdated})
+    read = typed_reads.BALLOTS.parse("", {"data": ballots, "outdated": outdated})
     pledge = {"data": {"version": 1, "state": "sent"}, "outdated": outdated}
-    assert [one.outdated for one in (*read, _typed_reads.PLEDGE.parse("", pledge))] == [
+    assert [one.outdated for one in (*read, typed_reads.PLEDGE.parse("", pledge))] == [
         False,
         True,
         True,

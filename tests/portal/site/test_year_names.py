@@ -43,7 +43,7 @@ from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-from thidua.words._years import YEAR_KINDS
+from thidua.words.years import YEAR_KINDS
 
 DESK = f"/ban-lam-viec/{AUTHORITY}"
 NEXT = f"{AUTHORITY}/K1/2026"

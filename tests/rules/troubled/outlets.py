@@ -26,7 +26,7 @@ from tests.rules.troubled.record import CYCLE
 from tests.rules.troubled.statements import UnreadableError
 from tests.snapshots.texts import page_text, word_text
 from thidua.cli import excel
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 
 class Outlets(ExitStack):

@@ -8,8 +8,8 @@ from http.server import BaseHTTPRequestHandler
 import pytest
 
 from tests.support.loopback import listening
-from thidua.service import _bucket
-from thidua.service._bucket import Bucket, BucketAddress, BucketUnavailableError
+from thidua.service import bucket as bucket_module
+from thidua.service.bucket import Bucket, BucketAddress, BucketUnavailableError
 
 
 @contextmanager
@@ -36,7 +36,7 @@ def store(refuse):
 
 @pytest.fixture
 def file(tmp_path, monkeypatch):
-    monkeypatch.setattr(_bucket, "BUSY_DELAYS", (0, 0, 0))
+    monkeypatch.setattr(bucket_module, "BUSY_DELAYS", (0, 0, 0))
     (tmp_path / "file").write_bytes(b"content")
     return tmp_path / "file"
 

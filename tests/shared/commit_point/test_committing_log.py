@@ -20,9 +20,9 @@ from thidua.errors import GateClosedError, LogShrunkError, RetryError
 from thidua.log import Admission, Admitted, Names, read_entry
 from thidua.log.entry_index import EntryIndex
 from thidua.log.redis_log import RedisLog
-from thidua.service._bucket import BucketUnavailableError
-from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
-from thidua.service._committing_log import CommittingLog
+from thidua.service.bucket import BucketUnavailableError
+from thidua.service.commit_point import Batch, CommitPoint, CommitPointError
+from thidua.service.committing_log import CommittingLog
 from thidua.service.indexing import complete, entries_under
 from thidua.service.loop import DecisionLoop, inbox_item
 from thidua.signing import parse_jws

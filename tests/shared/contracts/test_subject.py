@@ -2,7 +2,7 @@
 
 import pytest
 
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 
 def test_a_cycle_has_an_authority_a_cluster_and_a_year():

@@ -10,13 +10,13 @@ from pathlib import Path
 import pytest
 
 from tests.shared.excel.workbooks import found, rules_2020
-from thidua.excel._xls_formulas import has_numeric_result
 from thidua.excel.book import open_book
 from thidua.excel.cells import CellFaultError
 from thidua.excel.checking import check
 from thidua.excel.columns import chosen
 from thidua.excel.forms import FORMS
 from thidua.excel.wording import comparable_unit
+from thidua.excel.xls_formulas import has_numeric_result
 
 SAVED = Path(__file__).parent / "saved"
 

@@ -5,9 +5,9 @@ from redis.exceptions import ResponseError
 
 from services.tools.operations.log.stray_entries import find_strays, remove_strays
 from thidua.log import Admission, Names
-from thidua.log._stray_entries import StrayEntryError, require_issued
 from thidua.log.redis_log import RedisLog
-from thidua.service._committing_log import _RENUMBER_SCRIPT
+from thidua.log.stray_entries import StrayEntryError, require_issued
+from thidua.service.committing_log import _RENUMBER_SCRIPT
 from thidua.service.stream_reader import new_client
 
 NAMES = Names()

@@ -13,10 +13,10 @@ import pytest
 import thidua
 from tests.shared.publishing.either_client import KINDS, collect
 from tests.shared.publishing.pretend import SUBJECT
-from thidua.client import _client
-from thidua.client._outgoing import Outgoing
-from thidua.client._uploading import File
+from thidua.client import client as client_module
 from thidua.client.feed import Feed
+from thidua.client.outgoing import Outgoing
+from thidua.client.uploading import File
 from thidua.refusals import problem
 from thidua.testing.waiting import until
 
@@ -273,8 +273,8 @@ async def test_a_publish_that_is_cancelled_early_never_follows_a_later_event(fak
 
 
 async def test_a_publish_that_is_cancelled_late_is_recorded_once(fake, monkeypatch):
-    gate = Gate(_client._deliver)
-    monkeypatch.setattr(_client, "_deliver", gate)
+    gate = Gate(client_module._deliver)
+    monkeypatch.setattr(client_module, "_deliver", gate)
     client = thidua.AsyncClient(fake)
     await gate.cancel_here(client.publish(REPORT, SUBJECT, event_id=1))
     assert await client.publish(REPORT, SUBJECT, event_id=1)

@@ -14,8 +14,8 @@ from cryptography import x509
 
 from tests.shared.publishing.pretend import KEY, ORIGIN
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
-from thidua._network import CertificateError, Transport
-from thidua.client._invitation import Link
+from thidua.client.invitation import Link
+from thidua.network import CertificateError, Transport
 
 pytestmark = pytest.mark.real_clock
 

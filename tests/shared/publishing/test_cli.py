@@ -12,7 +12,7 @@ from tests.shared.browser.door import sealed
 from tests.shared.publishing.desk import AWAY
 from tests.shared.publishing.pretend import KEY, ORIGIN
 from tests.support.languages import assert_only
-from thidua.cli._event_file import parse_events
+from thidua.cli.event_file import parse_events
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import ReceiptClaims, parse_receipt, sign_receipt
 from thidua.signing import Algorithm, SigningKey, check_possession, parse_jws

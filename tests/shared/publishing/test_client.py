@@ -16,9 +16,9 @@ import thidua
 from services.event_examples import example_events
 from tests.shared.exported_events import exported
 from tests.shared.publishing.pretend import SUBJECT
-from thidua.client._outgoing import Outgoing, _given_fields
 from thidua.client.door_client import Reply
 from thidua.client.outbox import Outbox
+from thidua.client.outgoing import Outgoing, _given_fields
 from thidua.contracts import CONTRACTS, upcast
 from thidua.refusals import problem
 

@@ -7,12 +7,12 @@ import pytest
 
 from tests.shared.publishing.pretend import KEY, ORIGIN, PretendDoor, client, queue
 from tests.support.clock import unix_time
-from thidua._language import Language, in_language
-from thidua.client._answers import wrong_clock
+from thidua.client.answers import wrong_clock
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.feed import Feed, FeedRequestError, FeedUnavailableError
 from thidua.client.outbox import State
+from thidua.language import Language, in_language
 from thidua.refusals import Code, problem
 
 BODIES = [

@@ -8,9 +8,9 @@ from typer.testing import CliRunner
 from tests.released.opened import unpacked
 from tests.shared.publishing.pretend import KEY, ORIGIN, PretendDoor, client, payload_of, queue
 from tests.support.command_tree import app_for
-from thidua.client._receipt_files import read_receipt_files, sign_arrivals
 from thidua.client.outbox import Outbox
 from thidua.client.outbox_store import STORE
+from thidua.client.receipt_files import read_receipt_files, sign_arrivals
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import NoteSigner, unsigned
 

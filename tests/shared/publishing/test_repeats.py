@@ -12,12 +12,12 @@ from tests.support.seeds import seeds
 from tests.units import scenarios
 from tests.units.year_2020 import CYCLE
 from thidua import events
-from thidua.client._outgoing import Outgoing
+from thidua.client.outgoing import Outgoing
 from thidua.clock import parse_rfc3339
 from thidua.deciding import Refused
 from thidua.refusals import problem
 from thidua.signing import parse_jws
-from thidua.testing._fake_site import FakeSite
+from thidua.testing.fake_site import FakeSite
 from thidua.testing.story import local
 
 

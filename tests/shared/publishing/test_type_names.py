@@ -8,7 +8,7 @@ import pytest
 
 from tests.shared.publishing.pretend import SUBJECT, PretendDoor, client, payload_of
 from tests.support.paths import ROOT
-from thidua.client._type_names import closest_type, full_type
+from thidua.client.type_names import closest_type, full_type
 from thidua.client.validation import FormFaultsError
 from thidua.contracts import CONTRACTS
 

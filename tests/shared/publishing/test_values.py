@@ -11,7 +11,7 @@ import pytest
 import thidua
 from tests.support.paths import ROOT
 from thidua import reads
-from thidua.client import _async_client
+from thidua.client import async_client
 from thidua.client.feed import FeedEvent
 
 YEAR = "BO/K1/2026"
@@ -91,7 +91,7 @@ def test_a_follow_for_a_model_stops_at_a_version_that_it_cannot_read(client):
 def test_a_call_of_another_event_loop_cannot_take_the_worker_between_a_ticket_and_its_work(
     client, monkeypatch
 ):
-    monkeypatch.setattr(_async_client, "_MAX_CALLS", 1)
+    monkeypatch.setattr(async_client, "_MAX_CALLS", 1)
     shared = thidua.AsyncClient(client)
     start, others = shared._workers.start, []
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from thidua.voting._spoken_code import is_spoken_code, spoken_code
+from thidua.voting.spoken_code import is_spoken_code, spoken_code
 
 # In groups of five bits, this begins with the numbers from 0 to 17, and then 30 and 31.
 FINGERPRINT = "AEQyFMdCVLY1z4R98AAAAAAAAAAAAAAAAAAAAAAAAAA"

@@ -13,7 +13,7 @@ import pytest
 
 from tests.released.opened import unpacked
 from thidua.signing import parse_jws
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.policy import read_policy
 
 pytestmark = pytest.mark.system

@@ -105,7 +105,7 @@ def test_gnupg_opens_the_copy(copy, tmp_path):
     assert (tmp_path / "plain" / "keys" / "units.pem").read_bytes() == KEY
 
 
-ASK = "from thidua.cli._terminal import ask_secret; print(ascii(ask_secret('secret')))"
+ASK = "from thidua.cli.terminal import ask_secret; print(ascii(ask_secret('secret')))"
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from services.tools.operations.health.assessment import (
     assess_health,
 )
 from services.tools.operations.status import CARETAKER_STATUS, format_report
-from thidua._language import Language, in_language
+from thidua.language import Language, in_language
 
 
 async def health_report(machine):

@@ -14,9 +14,9 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.operations.health.assessment import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
 from tests.tools.caretaker.scripted_task import TASK
-from thidua.service import _background
-from thidua.service._optional_settings import create_without_invalid_features
+from thidua.service import background
 from thidua.service.embedded_redis import LOOPBACK
+from thidua.service.optional_settings import create_without_invalid_features
 from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.slow
@@ -107,7 +107,7 @@ def test_a_job_that_keeps_crashing_fails_the_status_until_it_succeeds(monkeypatc
         for error in errors:
             raise error
 
-    monkeypatch.setattr(_background, "FAILING_SECONDS", 0)
+    monkeypatch.setattr(background, "FAILING_SECONDS", 0)
     monkeypatch.setattr(BackupScheduler, "run_due_tasks", run_due_tasks)
     with running_caretaker() as report:
         [need] = wait_until(lambda: report().needs, "a problem")

@@ -35,7 +35,7 @@ from thidua.cli.witness import witness_server
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
-from thidua.service._bucket import Bucket, BucketAddress
+from thidua.service.bucket import Bucket, BucketAddress
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import write_policy

@@ -13,9 +13,9 @@ from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.reporting.entries import CYCLE, Entries
 from tests.support.paths import SEED
-from thidua._language import Language
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.language import Language
 from thidua.log import read_entry
 from thidua.refusals import CATALOGUE, Code
 

@@ -16,10 +16,10 @@ from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.support.empty_read_models import start_projector
 from tests.support.played import played
-from thidua._language import Language
 from thidua.audit.verified_archive import HeldFolder, hold
 from thidua.contracts import ballots as b
 from thidua.deciding.log_index import recorded_event
+from thidua.language import Language
 from thidua.log.entry import read_entry
 
 if TYPE_CHECKING:

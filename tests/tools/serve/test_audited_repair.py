@@ -13,7 +13,7 @@ from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import Algorithm, SigningKey, possession_proof
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.policy import read_policy
 
 pytestmark = pytest.mark.system

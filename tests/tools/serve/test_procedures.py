@@ -25,9 +25,9 @@ from tests.tools.serve.keys import new_key, register_key, signing_options
 from tests.tools.serve.recovery import record, record_new_unit, recovered, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, entry, succeeded, thidua
 from thidua.cli.app import app
-from thidua.client._access import read_token_digest
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.access import read_token_digest
 from thidua.client.door_client import DoorClient, Publisher
+from thidua.client.invitation_link import InvitationLink
 from thidua.clock import to_ms
 from thidua.contracts.envelope import Seen
 from thidua.log import read_entry

@@ -24,7 +24,7 @@ from services.tools.setup.identity import (
     check_identity,
     code_from_name,
 )
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.invitation_link import InvitationLink
 
 
 @pytest.mark.parametrize(

@@ -34,8 +34,8 @@ from tests.units.scoring.years import (
 )
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.offers import offers
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
 from thidua.testing.story import local
 

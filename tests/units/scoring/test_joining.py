@@ -31,8 +31,8 @@ from tests.units.scoring.years import (
 )
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TieRule
-from thidua.deciding._opaque_state import OpaqueState
 from thidua.deciding.offers import offers
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
 
 LAST_DAY = date(2020, 10, 30)

@@ -10,7 +10,7 @@ from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused, joined
 from tests.units.scoring.years import AT, CHAIR, WHY, agreed, checked, close
 from thidua.contracts import units as u
-from thidua.deciding._opaque_state import OpaqueState
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
 
 LATE = date(2020, 12, 30)

@@ -12,8 +12,8 @@ from services.units.domain.year import Participation
 from tests.units import year_2020 as year
 from thidua.contracts import upcast
 from thidua.contracts.rulebook import TieRule
-from thidua.deciding._points import Score
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.points import Score
 from thidua.deciding.registry import Frame, Registry
 
 RX = datetime(2020, 10, 20, tzinfo=UTC)

@@ -34,18 +34,18 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._awards import (
+from thidua.deciding.awards import (
     council_allows,
     excluding_title,
     reward_on,
     suspension_bars_award,
 )
-from thidua.deciding._rule_versions import (
-    SUCCESSOR_NOTIFIED_SINCE,
-)
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
+from thidua.deciding.rule_versions import (
+    SUCCESSOR_NOTIFIED_SINCE,
+)
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -23,9 +23,9 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._rule_versions import UNAPPROVED_RANKING_NAMED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
+from thidua.deciding.rule_versions import UNAPPROVED_RANKING_NAMED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -20,8 +20,8 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Rule
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding._rule_versions import FINDINGS_QUOTE_CORRECTED_DATE_SINCE
 from thidua.deciding.frozen import omit, replace
+from thidua.deciding.rule_versions import FINDINGS_QUOTE_CORRECTED_DATE_SINCE
 from thidua.refusals.fact_steps import Phrase
 
 ELIGIBILITY_EVENT_TYPES: Final[frozenset[type[EventData]]] = frozenset(

@@ -23,12 +23,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import DerivedEvent, View
-from thidua.deciding._rule_versions import (
-    AGE_COUNTED_TO_CYCLE_END_SINCE,
-    ELIGIBILITY_EVENT_PER_TITLE_SINCE,
-    RANKED_FORMER_MEMBERS_CONTEND_SINCE,
-    SIGNER_ELIGIBLE_ALONE_SINCE,
-)
 from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import (
@@ -38,6 +32,12 @@ from thidua.deciding.registry import (
     members_in_cycle_year,
     members_since,
     regulation_in_force,
+)
+from thidua.deciding.rule_versions import (
+    AGE_COUNTED_TO_CYCLE_END_SINCE,
+    ELIGIBILITY_EVENT_PER_TITLE_SINCE,
+    RANKED_FORMER_MEMBERS_CONTEND_SINCE,
+    SIGNER_ELIGIBLE_ALONE_SINCE,
 )
 from thidua.refusals.fact_steps import Phrase
 

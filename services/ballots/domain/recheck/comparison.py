@@ -19,12 +19,12 @@ from services.ballots.domain.recheck.recount import Recount, recount_agreement, 
 from services.ballots.domain.topic import Topic
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, View
-from thidua.deciding._topic import only_generated
 from thidua.deciding.offers import NOTHING, hypothetical_event
+from thidua.deciding.topic import only_generated
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
-    from thidua.contracts._topics.voting import RecheckCause
+    from thidua.contracts.topics.voting import RecheckCause
 
 
 def due_rechecks(view: View[Cycle], subject: str, rx: datetime) -> tuple[DerivedEvent, ...]:

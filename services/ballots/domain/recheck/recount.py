@@ -29,15 +29,15 @@ from services.ballots.domain.voting.recorded_votes import MODES, check_voters
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
-from thidua.deciding._rule_versions import DEPARTED_NOMINEE_DROPS_OUT_SINCE
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame, active_members
+from thidua.deciding.rule_versions import DEPARTED_NOMINEE_DROPS_OUT_SINCE
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext
     from services.ballots.domain.state import Cycle
     from services.ballots.domain.voting.ballot import Ballot
-    from thidua.contracts._topics.voting import RecheckCause
+    from thidua.contracts.topics.voting import RecheckCause
 
 _Data = TypeVar("_Data", bound=EventData)
 

@@ -39,10 +39,10 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._key_offices import units_of_office
-from thidua.deciding._rule_versions import KEYS_OF_MISSED_DECRYPTION_RETIRED_SINCE
+from thidua.deciding.key_offices import units_of_office
 from thidua.deciding.offers import Offer, free_name
 from thidua.deciding.registry import name_on
+from thidua.deciding.rule_versions import KEYS_OF_MISSED_DECRYPTION_RETIRED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.voting import setup

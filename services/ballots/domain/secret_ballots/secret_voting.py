@@ -25,8 +25,8 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._topic import only_generated
 from thidua.deciding.offers import Offer
+from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase

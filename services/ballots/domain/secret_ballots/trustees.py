@@ -31,7 +31,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._topic import only_generated
+from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.voting.canonical import written

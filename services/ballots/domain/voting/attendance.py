@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.voting.outcome import count_participants
 from thidua.contracts import ballots as b
-from thidua.deciding._rule_versions import ATTENDANCE_HISTORY_SINCE
 from thidua.deciding.frozen import replace
+from thidua.deciding.rule_versions import ATTENDANCE_HISTORY_SINCE
 
 if TYPE_CHECKING:
     from services.ballots.domain.conference.meeting import Conference

@@ -12,8 +12,8 @@ from services.ballots.domain.nominations.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question, VotingRules
 from thidua.deciding import Refused
-from thidua.deciding._steps import Signing
 from thidua.deciding.frozen import replace
+from thidua.deciding.steps import Signing
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -42,13 +42,13 @@ from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding._rule_versions import (
+from thidua.deciding.frozen import replace
+from thidua.deciding.registry import heirs
+from thidua.deciding.rule_versions import (
     OTHER_UNITS_BALLOT_NOT_VOIDED_SINCE,
     QUORATE_BALLOT_NOT_VOIDED_SINCE,
 )
-from thidua.deciding._topic import only_generated
-from thidua.deciding.frozen import replace
-from thidua.deciding.registry import heirs
+from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

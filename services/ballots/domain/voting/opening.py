@@ -33,7 +33,7 @@ from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, Title
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._rule_versions import (
+from thidua.deciding.rule_versions import (
     CONSENT_NAME_RESERVED_SINCE,
     FREE_PLACES_VOTED_AGAIN_SINCE,
     NOMINEE_VOTED_ON_ONCE_SINCE,

@@ -17,11 +17,11 @@ from services.ballots.domain.voting.places import (
     next_round_nominees,
 )
 from thidua.contracts import ballots as b
-from thidua.deciding._rule_versions import (
+from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.deciding.rule_versions import (
     FREE_PLACES_VOTED_AGAIN_SINCE,
     NOMINEE_VOTED_ON_ONCE_SINCE,
 )
-from thidua.deciding.offers import TEXT, Offer, free_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

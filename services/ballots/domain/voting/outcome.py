@@ -20,7 +20,7 @@ from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent
-from thidua.deciding._rule_versions import (
+from thidua.deciding.rule_versions import (
     ATTENDANCE_HISTORY_SINCE,
     EQUAL_WINNERS_SHARE_PLACE_SINCE,
     REVOTE_NEEDS_ONE_VOTE_SINCE,

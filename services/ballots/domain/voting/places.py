@@ -8,12 +8,12 @@ from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused, state_fault
-from thidua.deciding._rule_versions import (
+from thidua.deciding.registry import heirs
+from thidua.deciding.rule_versions import (
     FREE_PLACES_VOTED_AGAIN_SINCE,
     NOMINEE_VOTED_ON_ONCE_SINCE,
     NOMINEES_DROP_OUT_OF_FURTHER_ROUND_SINCE,
 )
-from thidua.deciding.registry import heirs
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -28,11 +28,11 @@ from services.ballots.domain.voting.outcome import conclude_ballot
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._late_deliveries import check_not_overtaken
-from thidua.deciding._rule_versions import ATTENDANCE_HISTORY_SINCE
-from thidua.deciding._steps import Signing
 from thidua.deciding.frozen import omit, replace
+from thidua.deciding.late_deliveries import check_not_overtaken
 from thidua.deciding.offers import HASH, TEXT, Offer
+from thidua.deciding.rule_versions import ATTENDANCE_HISTORY_SINCE
+from thidua.deciding.steps import Signing
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -26,13 +26,13 @@ from services.ballots.domain.voting.places import (
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._dated_officers import with_promotions
-from thidua.deciding._rule_versions import (
+from thidua.deciding.dated_officers import with_promotions
+from thidua.deciding.registry import heirs, more_deputies
+from thidua.deciding.rule_versions import (
     FREE_PLACES_VOTED_AGAIN_SINCE,
     TIE_DECISION_CHECKED_LIKE_BALLOT_SINCE,
     TIE_DECISION_NEEDS_QUORUM_SINCE,
 )
-from thidua.deciding.registry import heirs, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

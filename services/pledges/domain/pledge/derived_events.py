@@ -9,12 +9,12 @@ from services.pledges.domain.context import pledge_members
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
 from thidua.deciding import DerivedEvent, View
-from thidua.deciding._rule_versions import (
+from thidua.deciding.registry import Frame, Registry, acting_chair
+from thidua.deciding.rule_versions import (
     CHAIR_SUCCESSION_SINCE,
     CONTINUED_PLEDGE_REDRAFTED_SINCE,
     UNSIGNED_PLEDGE_NOT_CONTINUED_SINCE,
 )
-from thidua.deciding.registry import Frame, Registry, acting_chair
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle

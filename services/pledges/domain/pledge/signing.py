@@ -26,19 +26,19 @@ from thidua.deciding import (
     View,
     state_fault,
 )
-from thidua.deciding._joining import joining_days, owed_since
-from thidua.deciding._pledge import is_in_force_by_deadline
-from thidua.deciding._rule_versions import (
+from thidua.deciding.deadlines import missed_deadline_refusal
+from thidua.deciding.frozen import replace
+from thidua.deciding.joining import joining_days, owed_since
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.pledge import is_in_force_by_deadline
+from thidua.deciding.registry import Frame, Registry, regulation_in_force
+from thidua.deciding.rule_versions import (
     CONTINUED_PLEDGE_REDRAFTED_SINCE,
     INCOMPLETE_PLEDGE_SENT_ON_LAST_DAY_SINCE,
     OPEN_PLEDGE_REPLACEABLE_SINCE,
     PLEDGE_SIGNED_LATE_SINCE,
 )
-from thidua.deciding._topic import only_generated
-from thidua.deciding.deadlines import missed_deadline_refusal
-from thidua.deciding.frozen import replace
-from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import Frame, Registry, regulation_in_force
+from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

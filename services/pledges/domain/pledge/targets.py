@@ -19,16 +19,16 @@ from services.pledges.domain.topic import Topic
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
-from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.base import next_year
+from thidua.contracts.pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding._pledge import target_applies
-from thidua.deciding._rule_versions import (
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.pledge import target_applies
+from thidua.deciding.rule_versions import (
     OLDER_TARGET_RESULT_REFUSED_SINCE,
     PASS_FAIL_TARGETS_SINCE,
 )
-from thidua.deciding.frozen import omit, replace
-from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

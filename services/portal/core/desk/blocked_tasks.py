@@ -19,8 +19,8 @@ from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import service_of
 from thidua.contracts import units as u
-from thidua.contracts._declared import BY_WORD
 from thidua.contracts.base import Role
+from thidua.contracts.declared import BY_WORD
 from thidua.deciding import Refused
 from thidua.deciding.offers import _try_candidate
 from thidua.refusals import Code

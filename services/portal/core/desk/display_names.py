@@ -31,23 +31,23 @@ from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.scoring.score_queries import find_protest, read_unit_scores
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.ties import read_ties_by_ballot
-from thidua._language import Bilingual
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import upcast
-from thidua.contracts._declared import ABOUT, BY_WORD
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolvedV2, ScoreProtestedV3
 from thidua.deciding.registry import Frame, name_on, regulation_in_force
-from thidua.words._instructions import instruction
-from thidua.words._years import SCHOOL, joint_span
+from thidua.language import Bilingual
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
+from thidua.words.instructions import instruction
+from thidua.words.years import SCHOOL, joint_span
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping

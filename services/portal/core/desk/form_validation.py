@@ -26,8 +26,8 @@ from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.units import ProtestResolvedV2, ReportSubmittedV3, UnitRegisteredV2
 from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
-from thidua.words._years import SCHOOL
 from thidua.words.fields import FieldWords
+from thidua.words.years import SCHOOL
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

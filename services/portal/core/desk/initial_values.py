@@ -20,12 +20,12 @@ from services.portal.core.forms.record_source import (
 from services.units import queries as units
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts._subject import parse_subject
-from thidua.contracts._topics.inspections import InspectionRecorded
 from thidua.contracts.classes import ClassesAdopted
 from thidua.contracts.commendations import CommendationDecided
 from thidua.contracts.pledges import PledgeDraftedV3
 from thidua.contracts.scoring import AdjustmentProtested
+from thidua.contracts.subject import parse_subject
+from thidua.contracts.topics.inspections import InspectionRecorded
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.deciding._read_tokens import ReadToken
+    from thidua.deciding.read_tokens import ReadToken
 
 _TYPES: Final = wire_names(u.ReadTokenIssued, u.KeyRotated)
 

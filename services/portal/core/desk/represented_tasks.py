@@ -14,12 +14,12 @@ from typing import TYPE_CHECKING
 from services.portal.core.desk.tasks import available_tasks, cached_task_scope, sort_by_urgency
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import service_of, upcast
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import identifying_fields
-from thidua.deciding._recording import is_recordable
-from thidua.deciding._recording_state import affected_submission_keys, signer_code
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import subjects_of
+from thidua.deciding.recording import is_recordable
+from thidua.deciding.recording_state import affected_submission_keys, signer_code
 from thidua.deciding.registry import active_members, cycle_date_range
 
 if TYPE_CHECKING:

@@ -11,8 +11,8 @@ from services.reporting.projections.reports.report_queries import (
     reports_of_all_periods,
 )
 from thidua.contracts import CONTRACTS
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import REMEDIES, Remedy
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

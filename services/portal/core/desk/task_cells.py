@@ -11,8 +11,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
-from thidua.deciding._steps import step_key
+from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
+from thidua.deciding.steps import step_key
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

@@ -13,7 +13,7 @@ from services.portal.core.ledger.base_salary import with_new_salary_required
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import SERVICES, service_of
-from thidua.contracts._declared import ABOUT, BY_WORD
+from thidua.contracts.declared import ABOUT, BY_WORD
 from thidua.contracts.units import ClusterOrganised, UnitRegisteredV2
 from thidua.deciding import duties
 from thidua.deciding.offers import offers

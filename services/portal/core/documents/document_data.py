@@ -36,9 +36,9 @@ from services.reporting.projections.scoring.ranking import (
 from services.reporting.projections.voting.ballot_queries import list_nominations
 from services.reporting.projections.year.cycles import steps
 from thidua.clock import local_day, start_of_local_day
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
-from thidua.deciding._officers import ActingOfficers
+from thidua.contracts.subject import parse_subject
+from thidua.deciding.officers import ActingOfficers
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -15,7 +15,7 @@ from services.reporting.projections.recording.offices import (
 from services.reporting.projections.registry.body_names import SHORT_BLANK, parent_by_name
 from services.reporting.projections.registry.letterheads import letterhead
 from thidua.clock import local_day
-from thidua.deciding._same_name import is_same_name
+from thidua.deciding.same_name import is_same_name
 
 if TYPE_CHECKING:
     from services.portal.core.documents.details import Details

@@ -12,12 +12,12 @@ from services.portal.core.forms.thresholds import format_proportion
 from services.reporting.projections.pledge.target_names import target_names
 from services.reporting.projections.registry.year_kinds import YEAR_FIELDS, event_year_kinds
 from services.reporting.projections.rulebook.rules import find_rulebook
-from thidua.contracts._declared import ABOUT
+from thidua.contracts.declared import ABOUT
 from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, UnitRegisteredV2
-from thidua.words._years import joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import field_words
+from thidua.words.years import joint_span
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping

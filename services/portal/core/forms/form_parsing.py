@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 from pydantic import Field, TypeAdapter, ValidationError
 
 from services.portal.core.forms.thresholds import INVALID_SHARE, format_proportion, parse_proportion
-from thidua.client._neutral_names import neutral_name
+from thidua.client.neutral_names import neutral_name
 from thidua.clock import LOCAL
 from thidua.contracts import base
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import FieldSpec
 from services.portal.core.forms.form_parsing import FieldError
-from thidua.deciding._recording import is_file_hash
+from thidua.deciding.recording import is_file_hash
 from thidua.refusals import Code
 from thidua.words.fields import FieldWords
 

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import Folded, touched
 from thidua.log.entry import read_entry

@@ -28,11 +28,11 @@ from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
 from thidua.contracts import service_of
 from thidua.contracts.envelope import outline
-from thidua.deciding._officers import ActingOfficers, officers_on
-from thidua.deciding._opaque_state import OpaqueState
-from thidua.deciding._seats import Seat
 from thidua.deciding.log_index import recorded_event
+from thidua.deciding.officers import ActingOfficers, officers_on
+from thidua.deciding.opaque_state import OpaqueState
 from thidua.deciding.registry import Frame, active_members, members_in_cycle_year
+from thidua.deciding.seats import Seat
 from thidua.deciding.state import Folded
 from thidua.log.entry import read_entry
 from thidua.signing import payload_of
@@ -46,8 +46,8 @@ if TYPE_CHECKING:
     from thidua.contracts import Event, EventData
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding import Judge
-    from thidua.deciding._steps import Steps
     from thidua.deciding.registry import Registry
+    from thidua.deciding.steps import Steps
     from thidua.tlog.tiles import TileFolder
 
 log = structlog.get_logger(__name__)

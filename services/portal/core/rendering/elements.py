@@ -15,7 +15,7 @@ from services.portal.core.rendering.fragments import (
     separated,
     with_remark,
 )
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

@@ -51,15 +51,15 @@ from services.reporting.projections.voting.void_reasons import translate_void_re
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.contracts import CONTRACTS
-from thidua.contracts._pass_fail import PASSED
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.pass_fail import PASSED
+from thidua.contracts.subject import parse_subject
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
-from thidua.words._plurals import noun_for
-from thidua.words._years import YearKind, joint_name, joint_span
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
+from thidua.words.plurals import noun_for
 from thidua.words.terms import CLUSTER
+from thidua.words.years import YearKind, joint_name, joint_span
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

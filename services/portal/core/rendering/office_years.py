@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.projections.registry.imported_awards import imported_awards
 from services.reporting.projections.registry.year_kinds import imported_award_year, staff_year
 from thidua.refusals.fact_steps import Phrase
-from thidua.words._years import joint_name
+from thidua.words.years import joint_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -30,8 +30,8 @@ from services.portal.core.rendering.static_files import static_url, versioned_ur
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.registry.units import authorities
 from thidua.clock import format_instant
-from thidua.contracts._declared import BY_WORD
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.declared import BY_WORD
+from thidua.contracts.subject import parse_subject
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:

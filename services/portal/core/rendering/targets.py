@@ -5,8 +5,8 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Protocol
 
-from thidua.contracts._pass_fail import PASSED, is_pass_fail_limit
-from thidua.words._targets import describe_counted_years
+from thidua.contracts.pass_fail import PASSED, is_pass_fail_limit
+from thidua.words.targets import describe_counted_years
 
 if TYPE_CHECKING:
     from services.reporting.projections.pledge.counted_results import CountedResult

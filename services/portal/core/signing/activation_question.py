@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.core.forms.form_parsing import FieldError
 from services.portal.core.ledger.activation import pending_activations
 from services.reporting.projections.year.cycles import all_cycles
-from thidua._release import development_warning
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.judge_versions import NEWEST
+from thidua.release import development_warning
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest

@@ -18,11 +18,11 @@ from services.portal.core.signing.rule_changes import changes_since_last_year
 from services.reporting.projections.registry.year_kinds import own_year_kind
 from thidua.clock import format_instant, local_day
 from thidua.contracts import CONTRACTS
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import HonourRulesSetV2
 from thidua.deciding.registry import name_on
-from thidua.words._years import joint_span
 from thidua.words.events import event_name
+from thidua.words.years import joint_span
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping

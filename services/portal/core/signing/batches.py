@@ -10,8 +10,8 @@ from services.portal.core.desk.form_validation import validate_form
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.ledger.dry_run import try_in_order
 from thidua.clock import local_day
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import AwardDecidedV2, OfficerRecognised
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleOpened
 from thidua.deciding.duties import YEARS
 from thidua.deciding.registry import cycle_date_range, members_since

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from services.portal.core.signing.findings import Question
 from services.units import queries as units
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

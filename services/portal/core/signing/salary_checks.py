@@ -12,7 +12,7 @@ from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Information
 from services.reporting.projections.awards.award_queries import rewards_in_force
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import BaseSalarySet
 
 if TYPE_CHECKING:

@@ -20,7 +20,7 @@ from services.portal.core.tables.headers import (
 from services.portal.core.tables.parts import conflict_between, continued_columns, link_parts
 from services.portal.core.tables.prose import is_letterhead_or_signature
 from services.portal.core.tables.tables import TABLE_CHOICES, Table, given_roles, is_guide
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

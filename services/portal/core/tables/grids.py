@@ -15,13 +15,13 @@ from services.portal.core.tables.sheet_comments import xlsx_comments
 from services.portal.core.tables.sheet_fonts import as_seen
 from services.portal.core.tables.word_tables import DOCUMENT_PART, read_word_tables
 from thidua.excel import ods, xls
-from thidua.excel._layout import is_total_row
 from thidua.excel.book import _open_xlsx
 from thidua.excel.cells import CellFaultError, Shown, exact
 from thidua.excel.container import bounded, unpacked
 from thidua.excel.delimited import _decode_unicode_text, _parse_rows
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.forms import RULES_SHEET
+from thidua.excel.layout import is_total_row
 from thidua.excel.scanning import Bounds
 from thidua.text import display_date
 

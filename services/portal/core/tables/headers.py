@@ -10,7 +10,7 @@ from services.portal.core.tables.answers import COLUMN_NAMES
 from services.portal.core.tables.cells import NUMERIC
 from services.portal.core.tables.numbering import ROW_NUMBER, split_number
 from services.portal.core.tables.prose import CITATION, STOCK_PHRASE, TITLE_LINE
-from thidua.excel._layout import is_total_row, normalise_words
+from thidua.excel.layout import is_total_row, normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from thidua.excel._layout import is_signature_row, is_total_row, normalise_words
+from thidua.excel.layout import is_signature_row, is_total_row, normalise_words
 
 if TYPE_CHECKING:
     from collections.abc import Container, Sequence

@@ -11,8 +11,8 @@ from services.portal.core.tables.numbering import ROW_NUMBER
 from services.portal.core.tables.prose import is_letterhead_or_signature
 from thidua.excel.faults import quoted
 from thidua.excel.scanning import column_letters
-from thidua.words._plurals import format_count
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -38,10 +38,10 @@ from services.portal.core.tables.values import (
     parse_references,
     unknown_words,
 )
-from thidua.excel._layout import is_note_row, is_signature_row, normalise_words
 from thidua.excel.columns import CODE_OF
 from thidua.excel.faults import quoted
 from thidua.excel.forms import FORMS
+from thidua.excel.layout import is_note_row, is_signature_row, normalise_words
 from thidua.excel.scanning import MAX_COLUMNS, column_letters
 from thidua.words.codes import Word
 

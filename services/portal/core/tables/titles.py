@@ -10,10 +10,10 @@ from services.portal.core.tables.captions import periods_in
 from services.portal.core.tables.cells import Problem
 from services.portal.core.tables.prose import STOCK_PHRASE, TITLE_LINE
 from services.portal.core.tables.tables import TABLE_CHOICES, is_sheet
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
-from thidua.words._years import CALENDAR, YearKind
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
+from thidua.words.years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

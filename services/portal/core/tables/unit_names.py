@@ -10,7 +10,7 @@ from operator import eq
 from string import digits
 from typing import TYPE_CHECKING, Final
 
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 from thidua.excel.wording import comparable_unit
 
 if TYPE_CHECKING:

@@ -12,10 +12,10 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final, Generic, NamedTuple, TypeVar
 
-from thidua.excel._layout import normalise_words
 from thidua.excel.cells import CellFaultError, day_of
+from thidua.excel.layout import normalise_words
 from thidua.text import display_date
-from thidua.words._years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YearKind
+from thidua.words.years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from thidua.deciding._joining import fell_due_before, joining_days
+from thidua.deciding.joining import fell_due_before, joining_days
 from thidua.excel.cells import day_of
 from thidua.text import display_date
 

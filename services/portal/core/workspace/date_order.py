@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.workspace.cells import format_value
-from thidua.contracts._declared import BY_WORD
-from thidua.deciding._steps import PassedStep, passed_step, step_key, steps_out_of_order
+from thidua.contracts.declared import BY_WORD
 from thidua.deciding.offers import hypothetical_event
+from thidua.deciding.steps import PassedStep, passed_step, step_key, steps_out_of_order
 from thidua.words.events import event_name
 
 if TYPE_CHECKING:

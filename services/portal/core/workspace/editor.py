@@ -27,16 +27,16 @@ from services.portal.core.workspace.recorded import RecordedYear
 from services.reporting.projections.pledge.pledge_queries import last_pledge_year
 from thidua.client.validation import faults_in
 from thidua.clock import local_day
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import Office
 from thidua.contracts.base import next_year
-from thidua.deciding._recording_state import signer_code
-from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
+from thidua.contracts.subject import parse_subject
+from thidua.deciding.recording_state import signer_code
 from thidua.deciding.registry import (
     cycle_date_range,
     members_since,
     regulation_in_force,
 )
+from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence

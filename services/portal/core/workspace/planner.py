@@ -27,10 +27,10 @@ from thidua.contracts.base import EvidenceV3
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_type
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding._steps import step_key
-from thidua.deciding._upheld import withdrawal_of
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import hypothetical_event
+from thidua.deciding.steps import step_key
+from thidua.deciding.upheld import withdrawal_of
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

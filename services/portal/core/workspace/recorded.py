@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 from services.portal.core.field_names import check_field_names
 from services.reporting.projections.log.entries import timeline
 from thidua.contracts import wire_names
-from thidua.contracts._subject import parse_subject
-from thidua.deciding._steps import Step, step_key
+from thidua.contracts.subject import parse_subject
+from thidua.deciding.steps import Step, step_key
 
 if TYPE_CHECKING:
     from datetime import date

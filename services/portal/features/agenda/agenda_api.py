@@ -22,7 +22,7 @@ from services.portal.features.home.cycle_view import (
     current_cycle_views,
     registries_and_cycles_of_unit,
 )
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import EvidenceStoredV2
 
 if TYPE_CHECKING:

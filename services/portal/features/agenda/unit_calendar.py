@@ -16,7 +16,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import YEARS
 
 if TYPE_CHECKING:

@@ -22,7 +22,7 @@ from services.reporting.projections.honours import honour_decisions
 from services.reporting.projections.registry.unit_queries import get_name_lookup, is_registered_unit
 from services.reporting.projections.registry.units import authorities
 from services.reporting.projections.registry.year_kinds import staff_year, year_kinds_under
-from thidua.words._years import YearKind, joint_name, joint_span
+from thidua.words.years import YearKind, joint_name, joint_span
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

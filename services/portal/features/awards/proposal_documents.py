@@ -52,7 +52,7 @@ from services.reporting.projections.registry.body_names import (
     submission_addressee,
 )
 from services.reporting.projections.voting.ballot_queries import list_ballots
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -61,7 +61,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
-    from thidua.deciding._award_progress import State
+    from thidua.deciding.award_progress import State
 
 _YEARS_BACK: Final = 5
 _PROFILE: Final = {

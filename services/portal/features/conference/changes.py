@@ -11,10 +11,10 @@ from services.reporting.projections.log.latest_entries import (
     last_recorded_position,
 )
 from thidua.contracts import wire_names
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import VoteCast
 from thidua.contracts.base import next_year
 from thidua.contracts.secret_ballots import SecretVoteCast
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger

@@ -25,10 +25,10 @@ from services.reporting.projections.voting.ballot_queries import (
 )
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
-from thidua.deciding._meetings import is_by_election
-from thidua.deciding._officers import ActingOfficers
+from thidua.contracts.subject import parse_subject
+from thidua.deciding.meetings import is_by_election
+from thidua.deciding.officers import ActingOfficers
 from thidua.deciding.registry import heirs
 
 if TYPE_CHECKING:

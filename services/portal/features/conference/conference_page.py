@@ -40,8 +40,8 @@ from services.portal.features.secret_ballots.trustee_page import trustee_path
 from services.reporting.projections.year.board import latest_result_position
 from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import RollCallClosed
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import ClockAdvanced
 
 if TYPE_CHECKING:

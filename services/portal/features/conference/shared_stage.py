@@ -18,7 +18,7 @@ from services.portal.features.conference.steps.agenda import Agenda
 from services.portal.features.conference.steps.step import Screen
 from services.portal.features.conference.vote_offer import vote_offer
 from services.reporting.projections.year.cycles import find_cycle
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest

@@ -9,9 +9,9 @@ from services.portal.core.workspace.cells import Cell
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact, Fault
 from thidua.contracts import ballots as b
-from thidua.deciding._rule_versions import OWN_COUNT_RETYPED_SINCE
-from thidua.words._plurals import format_count
+from thidua.deciding.rule_versions import OWN_COUNT_RETYPED_SINCE
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

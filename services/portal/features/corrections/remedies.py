@@ -16,7 +16,7 @@ from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.ledger.dry_run import try_event
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of, taken_by
-from thidua.contracts._declared import ABOUT
+from thidua.contracts.declared import ABOUT
 from thidua.contracts.remedies import (
     REMEDIES,
     Bilingual,

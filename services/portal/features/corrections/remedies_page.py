@@ -27,10 +27,10 @@ from services.reporting.projections.log.timeline import (
     timeline_entries_at_positions,
 )
 from services.reporting.projections.typing_errors import list_typing_errors
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
-from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import subjects_of
+from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable

@@ -30,7 +30,7 @@ from services.portal.features.documents.award_certificates import (
 )
 from services.portal.features.documents.downloads import download
 from services.reporting.projections.year.cycles import find_cycle
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

@@ -29,7 +29,7 @@ from services.reporting.projections.rulebook.requirements import (
 )
 from services.reporting.projections.scoring.score_queries import list_uploads_of_file
 from services.reporting.projections.takedowns import files_taken_down
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.packing import MEDIA
 from services.portal.features.documents.catalogue import available_documents, build_document
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,7 +16,7 @@ from services.reporting.projections.rulebook.requirements import missing_require
 from services.reporting.projections.year.cycles import cycles
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.text import display_date

@@ -19,7 +19,7 @@ from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.awards.council_results import read_council_results
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.year.cycles import find_cycle
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import DossierRequirementsSet
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from services.portal.features.dossiers.dossiers import proposed_units
 from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

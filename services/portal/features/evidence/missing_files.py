@@ -16,7 +16,7 @@ from services.portal.features.evidence.upload_places import find_upload_place
 from services.reporting.projections.evidence.absent_files import list_absent_files
 from services.reporting.projections.log.resent_entries import list_restores, resent_positions
 from thidua.clock import local_day
-from thidua.contracts._citations import cited_files_by_owner
+from thidua.contracts.citations import cited_files_by_owner
 from thidua.contracts.units import EvidenceStoredV2
 from thidua.deciding.duties import subjects_of
 

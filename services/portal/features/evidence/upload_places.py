@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.core.ledger.dry_run import try_event
 from thidua.clock import local_day
 from thidua.contracts import taken_by
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import EvidenceV2
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import EvidenceStoredV2
 from thidua.deciding import Refused
-from thidua.deciding._file_access import citation_reaches, is_member_for_files
+from thidua.deciding.file_access import citation_reaches, is_member_for_files
 from thidua.deciding.log_index import service_source
 from thidua.refusals import Code
 

@@ -24,8 +24,8 @@ from services.portal.core.tables.excel_files import (
 )
 from services.portal.core.tables.parsers import FormValidationResult, check_task_form
 from services.portal.features.excel.workbooks import match_to_tasks, workbook_rules_for_unit
-from thidua.contracts._subject import parse_subject
-from thidua.deciding._rule_versions import TABS_EDITABLE_SINCE
+from thidua.contracts.subject import parse_subject
+from thidua.deciding.rule_versions import TABS_EDITABLE_SINCE
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError

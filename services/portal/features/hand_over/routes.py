@@ -16,7 +16,7 @@ from services.portal.core.routing import Feature
 from services.portal.core.signing.batch_review import render_batch_review
 from services.portal.features.hand_over.plan import HandOverPlan
 from services.portal.features.officers.hand_over import PATH
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.forms.form_parsing import FormInput

@@ -11,8 +11,8 @@ from services.event_examples import example_events
 from services.portal.core.rendering.navigation import EVENT_CATALOGUE
 from services.portal.features.help.guide_files import render_description
 from thidua.contracts import service_of, wire_names
-from thidua.contracts._declared import BY_WORD
 from thidua.contracts.base import DerivedEventData, Role
+from thidua.contracts.declared import BY_WORD
 from thidua.contracts.remedies import REMEDIES, Bilingual, NoRemedy, Remedy
 from thidua.words.events import event_name
 from thidua.words.fields import field_words

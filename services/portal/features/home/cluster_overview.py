@@ -27,7 +27,7 @@ from thidua.contracts.base import next_year
 from thidua.contracts.units import DeadlineExtended
 from thidua.deciding.duties import YEARS
 from thidua.deciding.registry import Frame, cycle_date_range, regulation_in_force
-from thidua.words._years import SCHOOL
+from thidua.words.years import SCHOOL
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

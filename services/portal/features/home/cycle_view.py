@@ -52,13 +52,13 @@ from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Role
 from thidua.contracts.recording import RecordingEnded
-from thidua.deciding._officers import ActingOfficers
-from thidua.deciding._seats import Seat
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import YEARS, subjects_of
+from thidua.deciding.officers import ActingOfficers
 from thidua.deciding.registry import cycle_date_range
+from thidua.deciding.seats import Seat
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterable, Sequence

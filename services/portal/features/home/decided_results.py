@@ -18,7 +18,7 @@ from services.reporting.projections.scoring.ranking import (
     find_ranking,
 )
 from services.reporting.projections.voting.outdated import outdated_results
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

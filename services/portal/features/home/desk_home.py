@@ -42,7 +42,7 @@ from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.year.board import latest_result_position
 from thidua.clock import local_day
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

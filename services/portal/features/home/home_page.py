@@ -18,8 +18,8 @@ from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.projections.year.board import read_progress_boards
 from services.reporting.projections.year.cycles import cycles, find_cycle, milestones
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

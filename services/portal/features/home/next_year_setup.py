@@ -10,7 +10,7 @@ from services.portal.core.signing.batches import find_batches
 from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.rendering.elements import hidden, link, tag
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.core.rendering.fragments import element, join
-from thidua.words._plurals import format_count, noun_for
+from thidua.words.plurals import format_count, noun_for
 
 if TYPE_CHECKING:
     from services.portal.core.rendering.formatting import Formatter

@@ -10,7 +10,7 @@ from services.portal.core.tables.values import parse_periods
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
 from services.portal.features.honours.source_cells import SourceCell, is_ticked
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

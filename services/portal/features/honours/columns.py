@@ -21,7 +21,7 @@ from services.portal.features.honours.spellings import (
     mark_in,
     spellings,
 )
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

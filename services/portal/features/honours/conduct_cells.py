@@ -14,13 +14,13 @@ from services.portal.features.honours.source_cells import (
     parse_years,
     years_of_row,
 )
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:
-    from thidua._honours.records import Record
-    from thidua.words._years import YearKind
+    from thidua.honours.records import Record
+    from thidua.words.years import YearKind
 
 _DENIAL: Final = re.compile(
     r"(?:khong|chua)(?: tung)?(?: bi| co)?(?: xu ly| hinh thuc)? (?:k[yi] luat|kl|vi pham)|khong bi|chua co"

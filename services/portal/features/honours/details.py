@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.documents.packing import xml_safe
 from services.portal.features.honours.workbook import DETAILS_TITLE
-from thidua.contracts._topics.honours import MAX_DECISIONS
+from thidua.contracts.topics.honours import MAX_DECISIONS
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.text import display_date, display_number
-from thidua.words._years import SCHOOL
 from thidua.words.codes import Word
+from thidua.words.years import SCHOOL
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -32,9 +32,9 @@ from services.reporting.projections.registry.body_names import (
     signer_title_for_organisation,
     submission_addressee,
 )
-from thidua._honours.eligibility import Verdict
-from thidua._honours.evaluation import paid_titles, votes_needed
-from thidua.deciding._same_name import is_same_name, name_identity
+from thidua.deciding.same_name import is_same_name, name_identity
+from thidua.honours.eligibility import Verdict
+from thidua.honours.evaluation import paid_titles, votes_needed
 from thidua.text import display_number, document_date
 from thidua.words.codes import WORDS, Word
 
@@ -43,10 +43,10 @@ if TYPE_CHECKING:
     from datetime import date
 
     from services.portal.features.honours.sitting import Sitting
-    from thidua._honours.eligibility import Check
-    from thidua._honours.evaluation import Row
-    from thidua._honours.records import Record
     from thidua.contracts.units import Honour
+    from thidua.honours.eligibility import Check
+    from thidua.honours.evaluation import Row
+    from thidua.honours.records import Record
 
 _COUNCIL: Final = "Hội đồng Thi đua - Khen thưởng"
 _CLASSES: Final = list(WORDS["staff appraisal"])

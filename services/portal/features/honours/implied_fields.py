@@ -15,8 +15,8 @@ from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
 from services.portal.features.honours.conduct_cells import parse_discipline
 from services.portal.features.importing.units import UNIT_WORD
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:

@@ -24,8 +24,8 @@ from services.portal.features.honours.source_cells import (
 )
 from services.portal.features.honours.title_cells import levels_of_awards
 from services.portal.features.honours.year_cells import spell_out_years
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:

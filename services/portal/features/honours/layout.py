@@ -24,7 +24,7 @@ from services.portal.core.tables.values import (
 )
 from services.portal.features.honours import columns
 from services.portal.features.honours import spellings as words
-from thidua.deciding._same_name import name_identity
+from thidua.deciding.same_name import name_identity
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from services.portal.core.tables.tables import Table
-    from thidua.words._years import YearKind
+    from thidua.words.years import YearKind
 
 MAX_PAST: Final = 11
 """The number of years that a choice of year offers."""

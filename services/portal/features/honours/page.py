@@ -47,13 +47,13 @@ from services.portal.features.importing.import_page import (
 )
 from services.portal.features.rulebook.honour_rules import honour_rules_for
 from services.reporting.projections.registry.year_kinds import staff_year
-from thidua._honours.evaluation import votes_needed
-from thidua._honours.frozen import read_frozen
 from thidua.clock import LOCAL, local_day
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
-from thidua.deciding._rule_versions import STAFF_TITLES_SINCE
+from thidua.deciding.rule_versions import STAFF_TITLES_SINCE
 from thidua.excel.faults import WorkbookError
+from thidua.honours.evaluation import votes_needed
+from thidua.honours.frozen import read_frozen
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

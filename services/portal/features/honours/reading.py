@@ -47,11 +47,11 @@ from services.portal.features.honours.table_contents import describe_contents
 from services.portal.features.honours.title_cells import TitleReader
 from services.portal.features.honours.title_names import TitleNames
 from services.portal.features.honours.year_cells import YearReader
-from thidua._honours.records import Entry
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
-from thidua.words._years import CALENDAR, YearKind
+from thidua.excel.layout import normalise_words
+from thidua.honours.records import Entry
 from thidua.words.codes import Word
+from thidua.words.years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -60,8 +60,8 @@ if TYPE_CHECKING:
     from services.portal.core.tables.cells import Cell
     from services.portal.core.tables.tables import Row, Table
     from services.portal.features.honours.layout import Layout
-    from thidua._honours.records import Record
     from thidua.contracts.units import HonourRulesSetV2
+    from thidua.honours.records import Record
 
 
 _MAX_SERVICE: Final = 70

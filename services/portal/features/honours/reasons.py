@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from thidua._honours.eligibility import Verdict
-from thidua._honours.records import UNDATED
-from thidua.words._plurals import format_count
+from thidua.honours.eligibility import Verdict
+from thidua.honours.records import UNDATED
 from thidua.words.codes import WORDS, Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from thidua._honours.eligibility import Check
-    from thidua._honours.evaluation import Result
-    from thidua._honours.records import Record
     from thidua.contracts.units import Honour, HonourConditionV2
-    from thidua.words._years import YearKind
+    from thidua.honours.eligibility import Check
+    from thidua.honours.evaluation import Result
+    from thidua.honours.records import Record
+    from thidua.words.years import YearKind
 
 _MAX_NAMED: Final = 6
 _UNKNOWN: Final = Word("chưa rõ", "unknown")

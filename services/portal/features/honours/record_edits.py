@@ -15,8 +15,8 @@ from services.portal.features.honours.conduct_cells import parse_discipline
 from services.portal.features.honours.details import plain
 from services.portal.features.honours.roster import division_key
 from services.portal.features.honours.title_names import TitleNames
-from thidua._honours.records import UNDATED, Record
 from thidua.excel.faults import quoted
+from thidua.honours.records import UNDATED, Record
 
 if TYPE_CHECKING:
     from collections.abc import Callable

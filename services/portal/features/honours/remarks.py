@@ -15,7 +15,7 @@ from services.portal.features.honours.conduct_cells import (
     severity_in,
 )
 from services.portal.features.honours.source_cells import parse_years
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 
     from services.portal.core.tables.account import Account
     from services.portal.core.tables.cells import Cell
-    from thidua._honours.records import Record
-    from thidua.words._years import YearKind
+    from thidua.honours.records import Record
+    from thidua.words.years import YearKind
 
 _SERIOUS: Final = re.compile(
     rf"\b(?:{words.SANCTIONS.replace(', ', '|')}|kl|khai tru|vi pham|(?:bi|xu) phat|phat tu|an treo|dinh chi|khoi to"

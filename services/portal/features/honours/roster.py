@@ -20,12 +20,12 @@ from services.portal.features.honours.source_cells import is_ticked, some_of
 from services.portal.features.honours.spellings import CLASSES, lists_nothing
 from services.portal.features.honours.workbook import names_line
 from services.portal.features.importing.units import UNIT_WORD
-from thidua._honours.records import Record
-from thidua.deciding._same_name import name_identity
-from thidua.excel._layout import normalise_words
+from thidua.deciding.same_name import name_identity
 from thidua.excel.faults import quoted
-from thidua.words._plurals import format_count
+from thidua.excel.layout import normalise_words
+from thidua.honours.records import Record
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -16,8 +16,8 @@ from services.portal.core.tables.prose import CHANGE, is_label
 from services.portal.features.honours import columns
 from services.portal.features.honours.implied_fields import is_division
 from services.portal.features.honours.layout import has_persons
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

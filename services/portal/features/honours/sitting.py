@@ -48,30 +48,30 @@ from services.reporting.projections.recording.offices import find_authority_offi
 from services.reporting.projections.registry.letterheads import Letterhead, letterhead
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.year_kinds import staff_year
-from thidua._honours.eligibility import Verdict
-from thidua._honours.evaluation import count_awards, evaluate, paid_titles, title_reward
-from thidua._honours.frozen import DecidedRecord, freeze, read_frozen
-from thidua._honours.records import Entry
 from thidua.clock import local_day
 from thidua.contracts import units as u
-from thidua.contracts._topics.honours import MAX_DECISIONS
-from thidua.deciding._key_offices import units_of_office
+from thidua.contracts.topics.honours import MAX_DECISIONS
+from thidua.deciding.key_offices import units_of_office
 from thidua.deciding.registry import name_on
+from thidua.honours.eligibility import Verdict
+from thidua.honours.evaluation import count_awards, evaluate, paid_titles, title_reward
+from thidua.honours.frozen import DecidedRecord, freeze, read_frozen
+from thidua.honours.records import Entry
 from thidua.law import in_force as law
 from thidua.text import display_number
-from thidua.words._years import SCHOOL, YEAR_KINDS
 from thidua.words.codes import WORDS, Word
+from thidua.words.years import SCHOOL, YEAR_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.tables.cells import Grid
-    from thidua._honours.decisions import SignedSheet
-    from thidua._honours.evaluation import Row
-    from thidua._honours.frozen import FrozenSheet
-    from thidua._honours.records import Record
     from thidua.deciding.registry import Registry
+    from thidua.honours.decisions import SignedSheet
+    from thidua.honours.evaluation import Row
+    from thidua.honours.frozen import FrozenSheet
+    from thidua.honours.records import Record
 
 MAX_PERSONS: Final = 2000
 REVIEWING: Final = "xem-tep"

@@ -9,8 +9,8 @@ from services.portal.core.tables.answers import digest
 from services.portal.core.tables.values import Parsed, parse_date, parse_periods, parse_references
 from services.portal.features.honours import spellings as words
 from services.portal.features.honours.layout import year_options
-from thidua.words._years import CALENDAR, YearKind
 from thidua.words.codes import Word
+from thidua.words.years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from services.portal.core.tables.headers import ColumnSpec
     from services.portal.core.tables.tables import Row
     from services.portal.features.honours.layout import Column, Layout
-    from thidua._honours.records import Record
+    from thidua.honours.records import Record
 
 _MAX_NAMED: Final = 5
 _PARTS: Final = re.compile(r";|\n(?!\()")

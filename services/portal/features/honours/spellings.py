@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.cells import is_none_mark
 from services.portal.core.tables.values import Parsed, parse_term, unknown_words
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import WORDS, Word
 
 if TYPE_CHECKING:

@@ -18,7 +18,7 @@ from services.portal.features.honours.workbook import (
     years_of,
 )
 from services.portal.features.importing.preview import ImportKind, Preview
-from thidua._honours.records import UNDATED
+from thidua.honours.records import UNDATED
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.tables.values import parse_periods, parse_year
 from services.portal.features.honours import columns
 from services.portal.features.honours.spellings import CLASS_NAMES, UNKNOWN
-from thidua.words._plurals import format_count
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
     from services.portal.features.honours.layout import Column, Layout
-    from thidua._honours.records import Record
-    from thidua.words._years import YearKind
+    from thidua.honours.records import Record
+    from thidua.words.years import YearKind
 
 _FACTS: Final = {
     columns.CLASS.key: Word("xếp loại", "classes"),

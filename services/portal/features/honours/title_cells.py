@@ -16,9 +16,9 @@ from services.portal.features.honours.source_cells import (
 )
 from services.portal.features.honours.title_names import TitleNames
 from services.portal.features.importing.awards import AWARD
-from thidua._honours.records import UNDATED
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
+from thidua.honours.records import UNDATED
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

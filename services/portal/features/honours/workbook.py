@@ -11,15 +11,15 @@ from typing import TYPE_CHECKING, Any, Final
 from services.portal.core.tables.answers import digest
 from services.portal.features.honours import columns
 from services.portal.features.honours.spellings import CLASS_NAMES, LEVEL_NAMES, PROPOSED, UNKNOWN
-from thidua._honours.records import UNDATED
-from thidua.words._years import CALENDAR, YearKind
+from thidua.honours.records import UNDATED
 from thidua.words.codes import WORDS
+from thidua.words.years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-    from thidua._honours.frozen import FrozenSheet
-    from thidua._honours.records import Entry, Record
+    from thidua.honours.frozen import FrozenSheet
+    from thidua.honours.records import Entry, Record
 
 DETAILS_TITLE: Final = "Thông tin của lần xét"
 _CLASSES: Final = {code: word.vi for code, word in CLASS_NAMES.items() if code != UNKNOWN}

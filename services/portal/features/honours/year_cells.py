@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.tables.values import Period, parse_date, parse_periods, parse_references
 from services.portal.features.honours import columns
 from thidua.excel.faults import quoted
-from thidua.words._years import SCHOOL, YearKind
 from thidua.words.codes import Word
+from thidua.words.years import SCHOOL, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

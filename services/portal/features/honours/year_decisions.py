@@ -8,20 +8,20 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.tables.cells import Problem
-from thidua._honours.decisions import SignedSheet, match_records
-from thidua._honours.evaluation import evaluate
-from thidua._honours.frozen import DecidedRecord
 from thidua.contracts import units as u
+from thidua.honours.decisions import SignedSheet, match_records
+from thidua.honours.evaluation import evaluate
+from thidua.honours.frozen import DecidedRecord
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from services.portal.core.tables.account import Account
-    from thidua._honours.frozen import FrozenSheet
-    from thidua._honours.records import Record
     from thidua.deciding.registry import Registry
-    from thidua.words._years import YearKind
+    from thidua.honours.frozen import FrozenSheet
+    from thidua.honours.records import Record
+    from thidua.words.years import YearKind
 
 _GONE: Final = "khong-con"
 _MAX_NAMED: Final = 10

@@ -35,11 +35,11 @@ from services.portal.core.tables.ticks import TICK_OR_BOX, is_ticked
 from services.portal.core.tables.titles import PLANNED, doubt_other_year, doubt_qualified_tables
 from services.portal.core.tables.values import Period, parse_periods, unknown_words
 from services.portal.features.importing import units
-from thidua.excel._layout import normalise_words
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.faults import quoted
-from thidua.words._plurals import format_count
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

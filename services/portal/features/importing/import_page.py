@@ -45,7 +45,7 @@ from services.portal.features.importing.year_imports import (
 from services.portal.features.workspace.routes import load_year_editor, plan_draft, posted_draft
 from thidua.client.validation import faults_in
 from thidua.contracts import units as u
-from thidua.deciding._rule_versions import AWARDS_IMPORTED_SINCE
+from thidua.deciding.rule_versions import AWARDS_IMPORTED_SINCE
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError

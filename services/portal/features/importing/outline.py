@@ -16,8 +16,8 @@ from services.portal.core.tables.headers import NUMBER, ColumnSpec
 from services.portal.core.tables.numbering import BULLET, Outline, split_number
 from services.portal.core.tables.prose import NOTE_MARK
 from services.portal.core.tables.tables import text_around
-from thidua.excel._layout import is_signature_row, is_total_row, normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import is_signature_row, is_total_row, normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

@@ -29,10 +29,10 @@ from services.reporting.projections.registry.year_kinds import is_among_schools
 from thidua.clock import local_day
 from thidua.contracts import taken_by, wire_names
 from thidua.contracts import units as u
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 from thidua.text import display_date
-from thidua.words._years import CALENDAR, YEAR_KINDS
 from thidua.words.codes import Word
+from thidua.words.years import CALENDAR, YEAR_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Container, Iterator, Mapping
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.tables.account import Account, RecordField
     from thidua.contracts import EventData
-    from thidua.contracts._topics.registry import YearNumbering
+    from thidua.contracts.topics.registry import YearNumbering
     from thidua.deciding.registry import Registry
 
 CLUSTER_SETTING: Final = "cum"

@@ -56,8 +56,8 @@ from services.portal.features.importing.outline import (
 )
 from services.portal.features.importing.units import UNIT_WORD
 from services.portal.features.scoring.score_column import AGREED, OWN
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
 from thidua.excel.scanning import MAX_COLUMNS
 from thidua.words.codes import Word
 

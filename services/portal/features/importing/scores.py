@@ -31,9 +31,9 @@ from services.portal.features.importing.score_layouts import (
 )
 from services.portal.features.scoring.score_column import AGREED, OWN
 from thidua.contracts.rulebook import parents
-from thidua.deciding._points import is_measured
-from thidua.excel._layout import normalise_words
+from thidua.deciding.points import is_measured
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ from services.portal.core.tables.tables import is_sheet, text_around
 from services.portal.core.tables.unit_names import UnitMatcher
 from services.portal.core.tables.values import unknown_words
 from services.portal.features.importing.target_scopes import UNIT, Scopes
-from thidua.contracts._pass_fail import PASS_FAIL, means_pass
+from thidua.contracts.pass_fail import PASS_FAIL, means_pass
 from thidua.contracts.pledges import TargetV2
 from thidua.excel.faults import quoted
 from thidua.excel.wording import comparable

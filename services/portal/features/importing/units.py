@@ -42,12 +42,12 @@ from services.portal.core.tables.unit_names import (
 )
 from services.portal.core.tables.values import parse_periods, unknown_words
 from services.portal.features.importing.sentence_case import in_sentence_case, proper_names
-from thidua.excel._layout import normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.layout import normalise_words
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable, comparable_unit
-from thidua.words._plurals import format_count
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import (

@@ -40,13 +40,13 @@ from services.portal.features.rulebook.table_size import TableSize
 from services.portal.features.scoring.score_column import AGREED, OWN
 from services.portal.features.workspace.routes import plan_draft
 from services.units import queries as units
-from thidua.contracts._pass_fail import is_pass_fail
+from thidua.contracts.pass_fail import is_pass_fail
 from thidua.contracts.rulebook import ScoringTableV5
-from thidua.deciding._points import is_measured
+from thidua.deciding.points import is_measured
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable
-from thidua.words._plurals import format_count
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

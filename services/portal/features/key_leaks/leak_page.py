@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.renderer import Renderer
-    from thidua.client._key_leak import KeyLeak
+    from thidua.client.key_leak import KeyLeak
     from thidua.deciding.registry import Key
 
 _PATH: Final = "khoa-bi-lo"

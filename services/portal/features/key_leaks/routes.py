@@ -13,7 +13,7 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import Feature
 from services.portal.features.key_leaks.leak_page import leak_pages
 from services.portal.features.key_leaks.tracing import trace_leak
-from thidua.client._key_leak import KeyLeak
+from thidua.client.key_leak import KeyLeak
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

@@ -6,12 +6,12 @@ from functools import partial
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.portal.core.desk.issued_tokens import entries_of_types
-from thidua.client._key_leak import Credential, KeyLeak
+from thidua.client.key_leak import Credential, KeyLeak
 from thidua.clock import format_instant, local_day
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
-from thidua.deciding._key_revocation import is_revocation_new
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.key_revocation import is_revocation_new
 
 if TYPE_CHECKING:
     from datetime import date

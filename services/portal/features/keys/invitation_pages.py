@@ -22,7 +22,7 @@ from services.portal.features.registry.registry_tables import matching_units
 from services.reporting.projections.keys.invitations import find_invitations, invitations
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
-from thidua.client._invitation import SETUP_PATH
+from thidua.client.invitation import SETUP_PATH
 from thidua.clock import format_instant, local_day
 from thidua.contracts.units import InvitationIssued
 

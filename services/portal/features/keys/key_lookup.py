@@ -9,7 +9,7 @@ from services.portal.core.rendering.formatting import Formatter
 from services.reporting.projections.keys.invitations import find_invitations
 from thidua.clock import local_day
 from thidua.contracts.units import KeyRegisteredV2
-from thidua.deciding._key_offices import units_of_office
+from thidua.deciding.key_offices import units_of_office
 
 if TYPE_CHECKING:
     from datetime import date, datetime

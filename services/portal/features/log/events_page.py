@@ -25,9 +25,9 @@ from services.reporting.projections.registry.unit_queries import (
 )
 from services.reporting.projections.year.cycles import all_cycles
 from thidua.contracts import SERVICES, service_of
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import ChairElected, VoteCast
 from thidua.contracts.pledges import PledgeSigned
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import ReportSubmittedV3
 from thidua.log import Names
 from thidua.text import collation_key

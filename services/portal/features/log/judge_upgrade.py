@@ -12,14 +12,14 @@ from services.portal.core.ledger.activation import pending_activations
 from services.portal.core.rendering import parameters as given
 from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
-from thidua._release import development_warning
 from thidua.deciding.judge_versions import CHANGES
+from thidua.release import development_warning
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.portal.core.rendering.renderer import Renderer
-    from thidua._language import Bilingual
+    from thidua.language import Bilingual
 
 _PATH: Final = "phien-ban"
 

@@ -12,13 +12,13 @@ from services.reporting.projections.conference.standing import list_year_end_con
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.officers.seat_sentences import describe_cause
 from services.units import queries as units
-from thidua._language import Bilingual
 from thidua.clock import local_day
-from thidua.deciding._seats import Seat
 from thidua.deciding.registry import (
     cycle_date_range,
     regulation_in_force,
 )
+from thidua.deciding.seats import Seat
+from thidua.language import Bilingual
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

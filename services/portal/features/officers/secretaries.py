@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.year.cycles import cycles
 from thidua.clock import local_day
-from thidua.deciding._key_offices import units_of_office
+from thidua.deciding.key_offices import units_of_office
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest

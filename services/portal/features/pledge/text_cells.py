@@ -11,10 +11,10 @@ from services.portal.core.workspace.cells import Cell, Heading, Kind, Row, Table
 from services.portal.core.workspace.editor import OFFICER
 from services.portal.core.workspace.facts import Fact
 from thidua.contracts import pledges as p
-from thidua.contracts._pass_fail import PASS_FAIL, means_pass
-from thidua.deciding._rule_versions import PASS_FAIL_TARGETS_SINCE
+from thidua.contracts.pass_fail import PASS_FAIL, means_pass
 from thidua.deciding.offers import free_name
-from thidua.words._plurals import format_count
+from thidua.deciding.rule_versions import PASS_FAIL_TARGETS_SINCE
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

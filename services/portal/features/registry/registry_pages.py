@@ -20,7 +20,7 @@ from services.portal.features.registry.registry_tables import (
     unit_rows,
 )
 from thidua.clock import local_day
-from thidua.deciding._key_offices import units_of_office
+from thidua.deciding.key_offices import units_of_office
 from thidua.deciding.registry import name_on
 
 if TYPE_CHECKING:

@@ -19,7 +19,7 @@ from services.reporting.projections.pledge.target_results import (
     declining_units,
     reported_values,
 )
-from thidua.deciding._pledge import target_applies
+from thidua.deciding.pledge import target_applies
 from thidua.excel.wording import comparable
 
 if TYPE_CHECKING:

@@ -22,11 +22,11 @@ from services.reporting.projections.reports.report_queries import find_report
 from services.units.queries import is_scoring_closed
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail
+from thidua.contracts.pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding._joining import fell_due_before, joining_days
-from thidua.words._plurals import format_count
+from thidua.deciding.joining import fell_due_before, joining_days
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator, Mapping, Sequence

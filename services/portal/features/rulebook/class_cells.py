@@ -13,7 +13,7 @@ from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
 from services.units import queries as units
 from thidua.contracts.classes import ClassesAdopted, UnitClass
-from thidua.deciding._rule_versions import CLASSES_REDATED_SINCE
+from thidua.deciding.rule_versions import CLASSES_REDATED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, cast
 from services.portal.core.field_names import with_fields
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
-from thidua.deciding._rule_versions import STAFF_TITLES_SINCE
+from thidua.deciding.rule_versions import STAFF_TITLES_SINCE
 from thidua.law.in_force import _read_json_text
 
 if TYPE_CHECKING:

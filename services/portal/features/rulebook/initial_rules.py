@@ -17,7 +17,7 @@ from services.portal.features.rulebook.honour_rules import honour_rules_for
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts import upcast
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.registry import regulation_in_force
 from thidua.deciding.working_days import is_weekend
 from thidua.law import in_force as law

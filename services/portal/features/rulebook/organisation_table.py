@@ -17,11 +17,11 @@ from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.contracts.organisation import UNSAID, Leadership
 from thidua.contracts.rulebook import TitleV2
-from thidua.deciding._steps import ABOUT_THE_YEAR
+from thidua.deciding.steps import ABOUT_THE_YEAR
 from thidua.law import in_force as law
 from thidua.text import display_date
-from thidua.words._years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YEAR_KINDS, YearKind
 from thidua.words.codes import Word
+from thidua.words.years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YEAR_KINDS, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -25,8 +25,8 @@ from services.portal.features.rulebook.table_size import TableSize
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question, ScoringTableV5
 from thidua.refusals import Code
-from thidua.words._plurals import format_count
 from thidua.words.codes import Word
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

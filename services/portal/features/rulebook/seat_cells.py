@@ -8,7 +8,7 @@ from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.set_up import seat_key
 from thidua.contracts import ballots as b
-from thidua.deciding._rule_versions import DEPUTY_PROMOTED_SINCE
+from thidua.deciding.rule_versions import DEPUTY_PROMOTED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.features.rulebook.basis import Basis
-    from thidua.deciding._seats import Seat
+    from thidua.deciding.seats import Seat
 
 MISTAKE: Final = "ghi-nham"
 CHANGE: Final = "thay-doi"

@@ -14,7 +14,7 @@ from services.reporting.projections.registry.body_names import SHORT_BLANK
 from services.reporting.projections.rulebook.issuers import THE_AUTHORITY, find_issuer
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
-from thidua.deciding._same_name import is_same_name
+from thidua.deciding.same_name import is_same_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -17,7 +17,7 @@ from services.portal.core.workspace.cells import (
 )
 from services.units import queries as units
 from thidua.contracts import units as u
-from thidua.deciding._steps import step_key
+from thidua.deciding.steps import step_key
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

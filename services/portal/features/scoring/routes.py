@@ -39,8 +39,8 @@ from services.reporting.projections.scoring.total_parts import parts_beside_reas
 from services.reporting.projections.voting.eligibility_at_vote import eligibility_at_the_vote
 from services.reporting.snapshot import ReadSnapshot
 from thidua.contracts import wire_names
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import RankingConsolidatedV3
 
 if TYPE_CHECKING:

@@ -13,7 +13,7 @@ from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.deciding._points import is_measured
+from thidua.deciding.points import is_measured
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:

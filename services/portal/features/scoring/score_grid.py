@@ -38,8 +38,8 @@ from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import parents
-from thidua.deciding._points import is_measured, points_of, sum_for_unit
 from thidua.deciding.offers import hypothetical_event
+from thidua.deciding.points import is_measured, points_of, sum_for_unit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

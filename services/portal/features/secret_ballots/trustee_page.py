@@ -17,8 +17,8 @@ from services.reporting.projections.secret_ballots.secret_queries import (
     list_key_generation_messages,
 )
 from thidua.clock import local_day
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.secret_ballots import KeyShareDestroyed
+from thidua.contracts.subject import parse_subject
 from thidua.refusals import Code
 from thidua.voting.setup import label
 

@@ -17,9 +17,9 @@ from services.portal.core.signing.batch_plan import EventBatchPlan
 from services.portal.core.signing.batch_review import render_batch_review
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import units as u
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import Reason
 from thidua.contracts.remedies import identifying_fields
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest

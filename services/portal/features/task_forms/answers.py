@@ -8,7 +8,7 @@ from services.portal.core.desk.submissions import submissions_at_positions
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import wire_names
-from thidua.contracts._declared import ABOUT
+from thidua.contracts.declared import ABOUT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

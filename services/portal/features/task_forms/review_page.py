@@ -59,8 +59,8 @@ from services.portal.features.task_forms.task_context import (
 )
 from services.portal.features.year.unfinished_work import closing_questions
 from thidua.clock import format_instant, start_of_local_day
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.remedies import identifying_fields
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import UnitRegisteredV2
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words.events import event_name

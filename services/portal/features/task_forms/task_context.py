@@ -19,11 +19,11 @@ from services.portal.features.secret_ballots.secret_drafts import (
 )
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import upcast
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.ballots import BallotOpened, ConferenceConvened
 from thidua.contracts.remedies import REMEDIES, Remedy
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import ScoringClosed
-from thidua.deciding._meetings import is_by_election
+from thidua.deciding.meetings import is_by_election
 from thidua.words.mending import mending
 
 

@@ -12,7 +12,7 @@ from services.units import queries as units
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import service_of
-from thidua.deciding._rule_versions import RESULTS_RECOUNTED_SINCE
+from thidua.deciding.rule_versions import RESULTS_RECOUNTED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -13,7 +13,7 @@ from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.milestones import list_milestones
 from services.reporting.unused_steps import unused_steps
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleClosed
 
 if TYPE_CHECKING:

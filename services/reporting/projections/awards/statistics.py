@@ -24,8 +24,8 @@ from services.reporting.projections.registry.year_kinds import (
 )
 from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.scoring.ranking import standings
-from thidua.deciding._same_name import is_same_name, name_identity
-from thidua.words._years import CALENDAR, YearKind
+from thidua.deciding.same_name import is_same_name, name_identity
+from thidua.words.years import CALENDAR, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

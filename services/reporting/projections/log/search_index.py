@@ -23,7 +23,7 @@ from services.reporting.search_tokens import event_type_token, indexed_words, ti
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as sb
 from thidua.contracts import units as u
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry

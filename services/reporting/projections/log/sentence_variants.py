@@ -16,11 +16,11 @@ from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.ballots import ballots
 from services.reporting.projections.voting.slips import count_slips
 from services.reporting.projections.voting.void_reasons import translate_void_reason
-from thidua._language import Bilingual
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
+from thidua.language import Bilingual
 from thidua.words.events import EVENTS
 
 if TYPE_CHECKING:

@@ -60,8 +60,8 @@ if TYPE_CHECKING:
     from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
-    from thidua.words._years import YearKind
     from thidua.words.terms import Terms
+    from thidua.words.years import YearKind
 
 _HASH_PREFIX_LENGTH: Final = 4
 """

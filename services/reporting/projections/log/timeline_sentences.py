@@ -15,17 +15,17 @@ from thidua.contracts.ballots import BallotOpened, ResultRechecked
 from thidua.contracts.units import CycleClosed, ScoringClosed, UnitRenamedV2
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_moment, display_number
-from thidua.words._plurals import format_sentence
-from thidua.words._years import joint_name
 from thidua.words.codes import WORDS
 from thidua.words.events import EVENTS, event_name
+from thidua.words.plurals import format_sentence
+from thidua.words.years import joint_name
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from services.reporting.projections.registry.unit_queries import UnitNameLookup
     from services.reporting.rows import Row
-    from thidua._language import Bilingual
+    from thidua.language import Bilingual
     from thidua.words.terms import Terms
 
 _LABEL_GROUPS: Final = {

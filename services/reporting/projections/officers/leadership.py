@@ -34,8 +34,8 @@ from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.deciding._dated_officers import has_later_steps
-from thidua.deciding._officers import ActingOfficers, officers_on, years_as_of
+from thidua.deciding.dated_officers import has_later_steps
+from thidua.deciding.officers import ActingOfficers, officers_on, years_as_of
 from thidua.deciding.registry import Frame, Registry
 
 if TYPE_CHECKING:

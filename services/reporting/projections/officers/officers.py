@@ -19,10 +19,10 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
-from thidua.deciding._officers import STATUS_AFTER, OfficerDecision
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.evolve import with_officer
+from thidua.deciding.officers import STATUS_AFTER, OfficerDecision
 from thidua.deciding.registry import Frame, Officer
 
 if TYPE_CHECKING:

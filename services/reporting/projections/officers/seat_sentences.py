@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple, assert_never
 
 from services.reporting.projections.voting.ballots import ballots
-from thidua._language import Bilingual
 from thidua.deciding.registry import Frame
+from thidua.language import Bilingual
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.deciding._seats import Seat
+    from thidua.deciding.seats import Seat
 
 
 class Vacancy(NamedTuple):

@@ -18,9 +18,9 @@ from services.reporting.projections.officers.officers import (
 )
 from services.reporting.projections.registry.members import read_registry
 from thidua.contracts import ballots as b
-from thidua.deciding._officers import STATUS_AFTER
-from thidua.deciding._seats import Seat, Term, seats_on
+from thidua.deciding.officers import STATUS_AFTER
 from thidua.deciding.registry import Frame
+from thidua.deciding.seats import Seat, Term, seats_on
 
 if TYPE_CHECKING:
     from datetime import date

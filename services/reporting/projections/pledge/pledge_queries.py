@@ -26,8 +26,8 @@ from services.reporting.projections.rulebook.rules import days_late
 from services.reporting.projections.year.audiences import list_participants
 from services.reporting.projections.year.cycles import conclusion_time, pledge_answer_times
 from thidua.clock import local_day
-from thidua.contracts._pass_fail import is_pass_fail
 from thidua.contracts.base import format_points, next_year
+from thidua.contracts.pass_fail import is_pass_fail
 
 if TYPE_CHECKING:
     from services.reporting.rows import Row

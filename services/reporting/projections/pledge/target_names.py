@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.projections.pledge.pledges import drafts
-from thidua.contracts._pass_fail import is_pass_fail_limit
+from thidua.contracts.pass_fail import is_pass_fail_limit
 
 if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot

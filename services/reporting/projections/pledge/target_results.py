@@ -12,10 +12,10 @@ from services.reporting.projections.pledge.pledges import results
 from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.year.cycles import steps
 from thidua.clock import local_day, parse_instant
-from thidua.contracts._pass_fail import FAILED, PASSED, is_pass_fail_limit
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.base import next_year
-from thidua.deciding._pledge import target_applies
+from thidua.contracts.pass_fail import FAILED, PASSED, is_pass_fail_limit
+from thidua.contracts.subject import parse_subject
+from thidua.deciding.pledge import target_applies
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -11,8 +11,8 @@ from services.reporting.projection import Projection
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.units import unit_names
 from thidua.contracts import units as u
-from thidua.deciding._key_offices import KEY_OFFICE_EVENTS, key_office_changes, match_office
-from thidua.deciding._same_name import is_same_name, name_identity
+from thidua.deciding.key_offices import KEY_OFFICE_EVENTS, key_office_changes, match_office
+from thidua.deciding.same_name import is_same_name, name_identity
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry

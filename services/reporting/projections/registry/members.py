@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from services.reporting.projections.registry.organisations import cluster_organisations
 from services.reporting.projections.registry.units import memberships, units
-from thidua.deciding._joining import joining_days
+from thidua.deciding.joining import joining_days
 from thidua.deciding.registry import (
     Frame,
     Membership,

@@ -24,7 +24,7 @@ from services.reporting.projections.registry.units import (
     unit_names,
     units,
 )
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.deciding.registry import Name, last_day_as_member, name_on
 
 if TYPE_CHECKING:

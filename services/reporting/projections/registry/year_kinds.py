@@ -13,7 +13,7 @@ from services.reporting.projections.registry.organisations import (
 from services.reporting.projections.registry.units import clusters, memberships
 from services.reporting.projections.year.cycles import cycles
 from thidua.contracts import units as u
-from thidua.words._years import CALENDAR, SCHOOL, YEAR_KINDS, YearKind
+from thidua.words.years import CALENDAR, SCHOOL, YEAR_KINDS, YearKind
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -17,8 +17,8 @@ from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.score_queries import read_reporting
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import service_of
-from thidua.deciding._late_deliveries import REPLACEABLE
-from thidua.deciding._rule_versions import LATE_DELIVERY_REFUSED_SINCE
+from thidua.deciding.late_deliveries import REPLACEABLE
+from thidua.deciding.rule_versions import LATE_DELIVERY_REFUSED_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -21,7 +21,7 @@ from services.reporting.columns import (
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-from thidua.deciding._rule_versions import WITHDRAWAL_RESTORES_REPORT_SINCE
+from thidua.deciding.rule_versions import WITHDRAWAL_RESTORES_REPORT_SINCE
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry

@@ -13,7 +13,7 @@ from services.reporting.projections.registry.body_names import (
 )
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import cycle_regulation
-from thidua.deciding._same_name import is_same_name
+from thidua.deciding.same_name import is_same_name
 
 if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot

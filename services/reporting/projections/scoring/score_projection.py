@@ -36,8 +36,8 @@ from services.reporting.projections.scoring.scores import (
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-from thidua.deciding._points import sum_for_unit
-from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE
+from thidua.deciding.points import sum_for_unit
+from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

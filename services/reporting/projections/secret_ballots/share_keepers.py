@@ -8,9 +8,9 @@ from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office
 from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.secret_ballots.secret_ballots import elections
-from thidua.contracts._subject import parse_subject
 from thidua.contracts.secret_ballots import TrusteeCommitted
-from thidua.deciding._same_name import is_same_name
+from thidua.contracts.subject import parse_subject
+from thidua.deciding.same_name import is_same_name
 
 if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot

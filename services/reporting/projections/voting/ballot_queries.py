@@ -23,7 +23,7 @@ from services.reporting.projections.secret_ballots.secret_queries import (
 )
 from services.reporting.projections.voting.ballots import ballots, counts, nominations, votes
 from services.reporting.projections.voting.ties import Tie, read_ties_by_ballot
-from thidua.contracts._subject import parse_subject
+from thidua.contracts.subject import parse_subject
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Protocol
 
-from thidua.words._plurals import format_count, noun_for
+from thidua.words.plurals import format_count, noun_for
 
 if TYPE_CHECKING:
     from collections.abc import Callable

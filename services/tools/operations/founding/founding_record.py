@@ -13,11 +13,11 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
-from thidua._language import both, concat, english
-from thidua._os_errors import os_reason
 from thidua.errors import RejectError
+from thidua.language import both, concat, english
+from thidua.os_errors import os_reason
 from thidua.signing import SigningKey
-from thidua.tlog._log_keys import read_log_keys
+from thidua.tlog.log_keys import read_log_keys
 from thidua.tlog.notes import NoteKey, NoteSigner
 from thidua.tlog.policy import Policy
 

@@ -13,8 +13,6 @@ import typer
 from services.tools.operations.stores.partition import configured_names, require_default_partition
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS
 from services.tools.operations.suggestions import operator_command, with_commands
-from thidua._language import both, concat
-from thidua._release import development_warning
 from thidua.atomic_files import replacing, write_whole
 from thidua.cli.answers import note
 from thidua.client.door_client import Publisher
@@ -25,14 +23,16 @@ from thidua.contracts.units import InvitationIssued, LogOpened, RecordingOfficeN
 from thidua.deciding.genesis import BY, FirstEntry, Founding, first_entries
 from thidua.deciding.log_index import ChainHead, id_key, recorded_event
 from thidua.errors import ThiduaError
+from thidua.language import both, concat
 from thidua.log import FirstEntries, Names, write_recorded
 from thidua.log.redis_log import RedisLog
-from thidua.service._bucket import Bucket, BucketAddress
-from thidua.service._commit_point import IDENTITY
+from thidua.release import development_warning
+from thidua.service.bucket import Bucket, BucketAddress
+from thidua.service.commit_point import IDENTITY
 from thidua.service.settings import Settings
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.signing import Algorithm, SigningKey, parse_jws
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
 

@@ -10,11 +10,11 @@ import typer
 
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import POLICY_FILE
-from thidua._language import both, concat
 from thidua.atomic_files import write_whole
-from thidua.cli._help import command_help
+from thidua.cli.help import command_help
 from thidua.errors import ThiduaError
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.language import both, concat
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.policy import write_policy
 
 

@@ -29,10 +29,10 @@ from services.tools.operations.health.key_warnings import key_warnings
 from services.tools.operations.health.problems import Kind, Problem
 from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
-from thidua._language import Language, both, concat, fill, in_language, join
 from thidua.clock import LOCAL, from_ms
-from thidua.log._stray_entries import STRAY_ENTRY
-from thidua.service._optional_settings import FEATURES
+from thidua.language import Language, both, concat, fill, in_language, join
+from thidua.log.stray_entries import STRAY_ENTRY
+from thidua.service.optional_settings import FEATURES
 
 DECIDING: Final = ("units", "ballots", "pledges")
 REPORTING: Final = ("projector", "archive", "web")

@@ -7,7 +7,7 @@ from typing import Final
 import httpx
 
 from services.tools.operations.health.problems import Problem
-from thidua._language import both
+from thidua.language import both
 
 SHOW_LINK: Final = "deploy/admin compose logs init"
 NOT_SET_UP: Final = Problem(

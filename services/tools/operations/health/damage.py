@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.suggestions import FOLDER, with_commands
-from thidua._language import both, concat, join
 from thidua.errors import StopError
+from thidua.language import both, concat, join
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

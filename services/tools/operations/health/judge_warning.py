@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.operations.suggestions import operator_command
-from thidua._language import both
 from thidua.deciding.judge_versions import NEWEST
+from thidua.language import both
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,8 +6,8 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.health.problems import Problem
-from thidua._language import both, fill
 from thidua.clock import LOCAL
+from thidua.language import both, fill
 
 if TYPE_CHECKING:
     from services.tools.operations.health.assessment import HealthSnapshot

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.operations.keys.retired_secrets import TASK
-from thidua._language import both, concat
-from thidua.service._key_label import key_label
-from thidua.words._plurals import format_count
+from thidua.language import both, concat
+from thidua.service.key_label import key_label
+from thidua.words.plurals import format_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

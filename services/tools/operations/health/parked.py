@@ -8,9 +8,9 @@ from typing import Any
 import httpx
 from pydantic import SecretStr
 
-from thidua._language import both, concat
 from thidua.cli.answers import identity
 from thidua.errors import RetryError
+from thidua.language import both, concat
 from thidua.service.settings import Settings
 
 

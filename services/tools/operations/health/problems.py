@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Final, Literal
 
 from services.tools.operations.suggestions import with_commands
-from thidua._language import both, concat
+from thidua.language import both, concat
 
 Kind = Literal[
     "arrival-time",

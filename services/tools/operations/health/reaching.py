@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
 
 from services.tools.operations.suggestions import restart_after_mounting
-from thidua._language import both, concat
 from thidua.errors import RetryError
+from thidua.language import both, concat
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from thidua._language import Language, Message, in_language
+from thidua.language import Language, Message, in_language
 from thidua.service.store_faults import StoreFault
 
 _VIETNAMESE: Final = {

@@ -18,10 +18,10 @@ import typer
 from pydantic import SecretStr
 
 from services.tools.operations.stores.scratch import folder_for_keys
-from thidua._language import both, english
-from thidua.cli._terminal import ask_secret
 from thidua.cli.answers import typed_passphrase
+from thidua.cli.terminal import ask_secret
 from thidua.errors import RejectError
+from thidua.language import both, english
 from thidua.service.settings import Settings
 from thidua.tlog.faults import ArchiveFaultError
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from thidua._language import both, concat
 from thidua.errors import RejectError
-from thidua.tlog._key_fingerprint import OtherKeysError, has_fingerprint
-from thidua.tlog._log_keys import LOG_KEYS, is_superseded, parse_log_keys
+from thidua.language import both, concat
+from thidua.tlog.key_fingerprint import OtherKeysError, has_fingerprint
+from thidua.tlog.log_keys import LOG_KEYS, is_superseded, parse_log_keys
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.policy import Policy
 from thidua.tlog.tiles import CHECKPOINT, read_inside
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
 
-    from thidua.service._commit_point import CommitPoint
+    from thidua.service.commit_point import CommitPoint
     from thidua.tlog.notes import NoteKey
 
 

@@ -9,9 +9,9 @@ from urllib.parse import urlsplit
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, ValidationError
 
-from thidua._language import both
-from thidua._ownership import copy_owner
 from thidua.atomic_files import write_whole
+from thidua.language import both
+from thidua.ownership import copy_owner
 
 if TYPE_CHECKING:
     from pathlib import Path

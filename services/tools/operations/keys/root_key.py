@@ -13,13 +13,13 @@ import typer
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.keys.encrypted_copy import ENCRYPTED_KEYS, decrypted, read_passphrase
 from services.tools.operations.suggestions import Installation
-from thidua._language import both, concat
-from thidua._network import Transport
 from thidua.cli.answers import note
-from thidua.client._answers import NoVerdictError, has_fields, naming_certificate, read_answer
+from thidua.client.answers import NoVerdictError, has_fields, naming_certificate, read_answer
 from thidua.client.door_client import Publisher, _unreachable
 from thidua.client.identity import KeyFileError, read_key
 from thidua.errors import RejectError, RetryError
+from thidua.language import both, concat
+from thidua.network import Transport
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -11,14 +11,14 @@ import typer
 
 from services.tools.operations.keys.root_key import RootKey, find_pages_url, publisher_with_root_key
 from services.tools.operations.log.refusals import describe_refusal
-from thidua._language import both, concat
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
 from thidua.clock import WallClock, format_instant
 from thidua.contracts.units import ClockCorrected
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.refusals import Code
 
 if TYPE_CHECKING:

@@ -11,18 +11,18 @@ import typer
 
 from services.tools.operations.keys.root_key import RootKey, find_pages_url, publisher_with_root_key
 from services.tools.operations.log.refusals import describe_refusal
-from thidua._language import both, concat
-from thidua._release import development_warning
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.identity import DEFAULT_URL
 from thidua.contracts import SERVICES
 from thidua.contracts.units import JudgeActivatedV2
 from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.refusals import Code
+from thidua.release import development_warning
 
 if TYPE_CHECKING:
     from thidua.client.door_client import Reply

@@ -25,15 +25,15 @@ from services.tools.operations.recovery.checkpoint_key_file import (
     store_log_keys,
 )
 from services.tools.operations.recovery.restore_log import verify_for_restore
-from thidua._language import both
-from thidua._ownership import copy_owner
 from thidua.client.receipts import DOOR
 from thidua.clock import WallClock
-from thidua.deciding._root_keys import is_root_key_name
 from thidua.deciding.log_index import service_source
+from thidua.deciding.root_keys import is_root_key_name
 from thidua.errors import RejectError
+from thidua.language import both
+from thidua.ownership import copy_owner
 from thidua.signing import Algorithm
-from thidua.tlog._log_keys import LOG_KEYS, read_log_keys, write_log_keys
+from thidua.tlog.log_keys import LOG_KEYS, read_log_keys, write_log_keys
 from thidua.tlog.notes import MOST_SIGNATURES, NoteSigner
 from thidua.tlog.policy import Policy
 
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
     from services.tools.operations.founding.founding_record import GenesisRecord
     from services.tools.operations.recovery.restore_log import LogToRestore
     from thidua.audit.verifying import Progress
-    from thidua.service._commit_point import CommitPoint
+    from thidua.service.commit_point import CommitPoint
     from thidua.signing import SigningKey
     from thidua.tlog.notes import NoteKey
 

@@ -41,21 +41,21 @@ from services.tools.operations.recovery.restore_log import (
 )
 from services.tools.operations.recovery.trim_log import verify_and_get_trim_limits
 from services.tools.operations.stores.redis_connection import ANSWER_SECONDS, describe_store_error
-from thidua._language import Message, both, concat
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
-from thidua.cli._archive_source import TrustAnchor
-from thidua.cli._help import command_help
-from thidua.cli._terminal import echo
 from thidua.cli.answers import Exit, MachineFaultError
+from thidua.cli.archive_source import TrustAnchor
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo
 from thidua.cli.verify import EXIT_FAILS
 from thidua.clock import WallClock, format_ms
 from thidua.contracts import SERVICES
 from thidua.errors import RetryError, ThiduaError
+from thidua.language import Message, both, concat
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
-from thidua.service._commit_point import CommitPoint, CommitPointError
+from thidua.service.commit_point import CommitPoint, CommitPointError
 from thidua.service.settings import Settings
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.signing import SigningKey

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from thidua._language import both
+from thidua.language import both
 
 if TYPE_CHECKING:
     from thidua.client.door_client import Reply

@@ -28,9 +28,8 @@ from services.tools.operations.log.log_commands import HOME, Home, RedisUrl, run
 from services.tools.operations.log.refusals import describe_refusal
 from services.tools.operations.recovery.restore_log import LogToRestore, verify_for_restore
 from services.tools.operations.suggestions import Installation, Suggestion
-from thidua._language import both, concat, labelled
-from thidua.cli._help import command_help
 from thidua.cli.answers import AsJson, show
+from thidua.cli.help import command_help
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL, of_form
 from thidua.client.key_request import KeyRequest
@@ -39,6 +38,7 @@ from thidua.clock import parse_instant
 from thidua.contracts.units import KeyRevoked
 from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
+from thidua.language import both, concat, labelled
 from thidua.signing.base64url import decode_base64url
 
 if TYPE_CHECKING:

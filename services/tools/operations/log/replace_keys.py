@@ -32,17 +32,17 @@ from services.tools.operations.suggestions import (
     operator_command,
     with_commands,
 )
-from thidua._language import both, concat, labelled
-from thidua.cli._help import command_help
-from thidua.cli._progress import progress_bar
 from thidua.cli.answers import AsJson, show
+from thidua.cli.help import command_help
+from thidua.cli.progress import progress_bar
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR
 from thidua.clock import LOCAL
 from thidua.deciding.log_index import service_key_id, service_source
 from thidua.errors import RejectError
+from thidua.language import both, concat, labelled
 from thidua.signing import SigningKey
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator

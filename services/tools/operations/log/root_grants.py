@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Self
 
 from services.tools.operations.suggestions import with_commands
-from thidua._language import both
 from thidua.clock import from_ms
 from thidua.contracts.units import InvitationAccepted, KeyRegistered, KeyRotated, ReadTokenIssued
-from thidua.deciding._root_keys import is_root_key_name
 from thidua.deciding.log_index import judged_by, recorded_event
+from thidua.deciding.root_keys import is_root_key_name
+from thidua.language import both
 from thidua.log import read_entry
 
 if TYPE_CHECKING:

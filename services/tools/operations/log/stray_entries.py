@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from thidua.log._stray_entries import blocking_id, is_stray, read_counter
 from thidua.log.names import parse_stream_id
 from thidua.log.redis_log import Script
+from thidua.log.stray_entries import blocking_id, is_stray, read_counter
 
 if TYPE_CHECKING:
     from thidua.log.redis_log import RedisLog

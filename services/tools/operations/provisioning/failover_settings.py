@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.provisioning.secret_mounts import COMMIT_POINT_FILE
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
-from thidua._language import both
 from thidua.errors import RejectError, SettingsError
-from thidua.service._bucket import BucketAddress
+from thidua.language import both
+from thidua.service.bucket import BucketAddress
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -12,8 +12,8 @@ from hashlib import sha256
 from ipaddress import IPv4Address
 from typing import Final, Self
 
-from thidua._language import both, concat
 from thidua.errors import SettingsError
+from thidua.language import both, concat
 
 PRIMARY_NAME: Final = "thidua"
 """The name under which the Sentinels know the primary."""

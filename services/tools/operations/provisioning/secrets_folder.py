@@ -60,10 +60,10 @@ from services.tools.operations.stores.store_address import (
     postgres_address,
     redis_address,
 )
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 from thidua.signing import Algorithm, SigningKey
-from thidua.tlog._log_keys import LOG_KEYS
+from thidua.tlog.log_keys import LOG_KEYS
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING
 from services.archive.signer import parse_checkpoint_signer
 from services.tools.operations.founding.new_log import CHECKPOINT_KEY, POLICY_FILE, PRIVATE
 from services.tools.operations.recovery.restore_log import KeyMismatchError
-from thidua._ownership import copy_owner
 from thidua.atomic_files import replacing, write_whole
 from thidua.errors import MalformedError
-from thidua.tlog._log_keys import LOG_KEYS, update_policy_file, write_log_keys
+from thidua.ownership import copy_owner
+from thidua.tlog.log_keys import LOG_KEYS, update_policy_file, write_log_keys
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:

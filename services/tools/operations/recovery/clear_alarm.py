@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Final
 
 from services.archive.gatekeeper import compare_log_with_archive
 from services.tools.operations.recovery.restore_log import final_checkpoint
-from thidua._language import both, message_of
-from thidua._ownership import copy_owner
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
+from thidua.language import both, message_of
 from thidua.log import read_entry
+from thidua.ownership import copy_owner
 from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:

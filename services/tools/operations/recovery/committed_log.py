@@ -5,11 +5,11 @@ from __future__ import annotations
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
-from thidua._language import both, english
 from thidua.errors import RetryError, SettingsError, StopError
+from thidua.language import both, english
 from thidua.log import read_entry
-from thidua.service._commit_point import CommitPoint
-from thidua.service._committing_log import CommittingLog
+from thidua.service.commit_point import CommitPoint
+from thidua.service.committing_log import CommittingLog
 from thidua.service.settings import Settings
 from thidua.service.whole_log import SealedFolder
 from thidua.tlog.faults import ArchiveFaultError

@@ -7,12 +7,12 @@ import weakref
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from thidua._temporary import TemporaryFileError
 from thidua.contracts.envelope import read_accepted_envelope
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import id_key, judged_by, recorded_event
 from thidua.deciding.state import touched
 from thidua.signing import parse_jws
+from thidua.temporary import TemporaryFileError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -21,7 +21,6 @@ from services.pledges.domain import JUDGE as PLEDGES
 from services.tools.operations.keys.door_key_files import public_key_in
 from services.tools.operations.recovery.rebuild_redis import RedisBookkeeping
 from services.units.domain import JUDGE as UNITS
-from thidua._language import both, concat, english
 from thidua.audit.rejudging import Rejudging
 from thidua.audit.verifying import Progress
 from thidua.client.door_client import Publisher
@@ -29,10 +28,11 @@ from thidua.clock import from_ms
 from thidua.contracts import SERVICES
 from thidua.contracts.base import Reason
 from thidua.contracts.units import LogOpened, LogRestored
-from thidua.deciding._service_keys import find_service_kid
 from thidua.deciding.derived_events import derived_id
 from thidua.deciding.log_index import recorded_event
+from thidua.deciding.service_keys import find_service_kid
 from thidua.errors import StopError, ThiduaError
+from thidua.language import both, concat, english
 from thidua.log import EntryError, read_entry, write_recorded
 from thidua.signing import SigningKey, sign
 from thidua.tlog.faults import ArchiveFaultError

@@ -11,8 +11,8 @@ from typing import Final
 
 from pydantic_settings import BaseSettings
 
-from thidua._language import both
 from thidua.errors import SettingsError
+from thidua.language import both
 from thidua.log.names import Names
 from thidua.service.settings import Settings, _FileSettingsSource
 

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 from redis.exceptions import RedisError
 
 from services.tools.operations.stores.partition import configured_names
-from thidua._language import both, concat
 from thidua.errors import RejectError, RetryError
+from thidua.language import both, concat
 from thidua.log.redis_log import RedisLog
 from thidua.service.settings import Settings
 from thidua.service.store_faults import StoreFault, fault_of

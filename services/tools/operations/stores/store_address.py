@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import Final
 from urllib.parse import urlsplit
 
-from thidua._language import both, concat
 from thidua.errors import RejectError
+from thidua.language import both, concat
 
 _REDIS: Final = re.compile(r"rediss?(\+sentinel)?://[^\s/@?]+(/\S*)?")
 _POSTGRES: Final = re.compile(

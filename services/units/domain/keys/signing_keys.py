@@ -15,11 +15,11 @@ from services.units.domain.topic import RegistryTopic
 from thidua.contracts import SERVICES, EventData, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
-from thidua.deciding._key_revocation import is_revocation_new
-from thidua.deciding._rule_versions import LEAK_NOT_IN_FUTURE_SINCE, SERVICE_KEYS_IRREVOCABLE_SINCE
+from thidua.deciding.key_revocation import is_revocation_new
 from thidua.deciding.log_index import service_key_id
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.deciding.registry import roles_held
+from thidua.deciding.rule_versions import LEAK_NOT_IN_FUTURE_SINCE, SERVICE_KEYS_IRREVOCABLE_SINCE
 from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase

@@ -18,9 +18,9 @@ from services.units.domain.topic import RegistryTopic
 from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._rule_versions import SIGNER_CODES_UNIQUE_SINCE, UNIT_NAME_ON_ONE_LINE_SINCE
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
+from thidua.deciding.rule_versions import SIGNER_CODES_UNIQUE_SINCE, UNIT_NAME_ON_ONE_LINE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

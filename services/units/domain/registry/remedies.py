@@ -15,10 +15,6 @@ from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding._rule_versions import (
-    AGREED_SCORES_STAY_ALLOWED_SINCE,
-    MEMBERS_CHANGED_AFTER_RANKING_SINCE,
-)
 from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.registry import (
@@ -32,6 +28,10 @@ from thidua.deciding.registry_items import (
     latest_membership,
     registry_without_event,
     units_in_restructuring,
+)
+from thidua.deciding.rule_versions import (
+    AGREED_SCORES_STAY_ALLOWED_SINCE,
+    MEMBERS_CHANGED_AFTER_RANKING_SINCE,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase

@@ -20,10 +20,10 @@ from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._topic import only_generated
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Unit
+from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

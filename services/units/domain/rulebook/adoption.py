@@ -36,12 +36,12 @@ from thidua.contracts.rulebook import (
     parents,
 )
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
-from thidua.deciding._rule_versions import (
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.rule_versions import (
     OFFICE_PLACES_LIMITED_SINCE,
     SCORES_FIT_TABLE_AT_CLOSING_SINCE,
 )
-from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -20,14 +20,14 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._rule_versions import (
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import Frame, Registry, regulation_in_force
+from thidua.deciding.rule_versions import (
     DEADLINES_FOLLOW_SCHOOL_YEAR_SINCE,
     REGULATION_AMENDED_AFTER_RANKING_SINCE,
     REGULATION_PER_CLUSTER_GROUP_SINCE,
 )
-from thidua.deciding._topic import only_generated
-from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import Frame, Registry, regulation_in_force
+from thidua.deciding.topic import only_generated
 from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase

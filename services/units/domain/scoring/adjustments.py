@@ -20,9 +20,9 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._rule_versions import ADJUSTMENTS_REDATED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.deciding.rule_versions import ADJUSTMENTS_REDATED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

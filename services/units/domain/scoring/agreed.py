@@ -20,8 +20,8 @@ from services.units.domain.topic import Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._points import Score, is_measured
 from thidua.deciding.offers import Offer
+from thidua.deciding.points import Score, is_measured
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase

@@ -8,20 +8,20 @@ from datetime import date
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.units.domain.topic import SharedState
-from thidua.deciding._rule_versions import (
+from thidua.deciding.frozen import replace
+from thidua.deciding.registry import Registry, cycle_date_range, members_since
+from thidua.deciding.rule_versions import (
     CLOSING_DAY_IRRELEVANT_SINCE,
     PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE,
     SCORED_WITHOUT_REGISTRATION_SINCE,
     UNIT_WITHOUT_SHEET_LEFT_OUT_SINCE,
 )
-from thidua.deciding.frozen import replace
-from thidua.deciding.registry import Registry, cycle_date_range, members_since
 
 if TYPE_CHECKING:
     from services.units.domain.event_context import CycleContext
     from services.units.domain.state import Cycle
     from thidua.contracts import Event
-    from thidua.contracts._topics.scoring import LeftOutReason
+    from thidua.contracts.topics.scoring import LeftOutReason
 
 
 @dataclass(frozen=True, kw_only=True)

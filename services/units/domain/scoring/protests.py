@@ -25,10 +25,10 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._points import Score, is_measured
-from thidua.deciding._rule_versions import POINTS_COMPUTED_SINCE
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.deciding.points import Score, is_measured
+from thidua.deciding.rule_versions import POINTS_COMPUTED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

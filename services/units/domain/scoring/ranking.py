@@ -32,19 +32,19 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import ScoringTableV5
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding._points import Score, is_measured
-from thidua.deciding._rule_versions import (
+from thidua.deciding.derived_events import fits_an_entry
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.points import Score, is_measured
+from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.rule_versions import (
     POINTS_COMPUTED_SINCE,
     RANKING_LISTS_EVERY_MEMBER_SINCE,
     RANKING_WITH_SAME_FIGURES_KEPT_SINCE,
     SCORES_FIT_TABLE_AT_CLOSING_SINCE,
     UNCHANGED_RANKING_KEPT_SINCE,
 )
-from thidua.deciding._topic import only_generated
-from thidua.deciding.derived_events import fits_an_entry
-from thidua.deciding.frozen import omit, replace
-from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

@@ -26,9 +26,9 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding._points import Score
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.deciding.points import Score
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

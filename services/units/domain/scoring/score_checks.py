@@ -20,8 +20,8 @@ from services.units.domain.scoring.scoring_table import check_points_range
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5, proportional_points
 from thidua.deciding import Refused, state_fault
-from thidua.deciding._points import Score, find_score_band, is_measured, points_of
-from thidua.deciding._rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
+from thidua.deciding.points import Score, find_score_band, is_measured, points_of
+from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 

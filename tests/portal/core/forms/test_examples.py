@@ -16,7 +16,7 @@ from services.portal.core.workspace.cells import EXPECTED, parse_value
 from services.portal.features.importing.registry_imports import UNITS
 from services.portal.features.importing.year_imports import SCORES, SCORING, TARGETS
 from tests.portal.support import imports
-from thidua.client._pattern_messages import _MESSAGES
+from thidua.client.pattern_messages import _MESSAGES
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import Value
 from thidua.excel.forms import FORMS

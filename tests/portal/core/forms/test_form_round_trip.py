@@ -17,8 +17,8 @@ from tests.portal.core.forms.event_forms import FORM, task_for
 from tests.support.seeds import seeds
 from thidua.contracts import CONTRACTS
 from thidua.contracts import units as u
-from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import Role
+from thidua.contracts.declared import ABOUT
 
 pytestmark = pytest.mark.slow
 

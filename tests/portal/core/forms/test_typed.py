@@ -11,8 +11,8 @@ from thidua.contracts import CONTRACTS
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import Role
+from thidua.contracts.declared import ABOUT
 from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from tests.portal.features.workspace.office import CYCLE, RANKED, new_cluster, s
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY
 from tests.support.clock import LAST_YEAR, real_now
-from thidua.client._access import ACCESS_HEADER
+from thidua.client.access import ACCESS_HEADER
 
 UNITS = ("AA", "BB", "CC", "DD", "EE")
 ONE_FLAG = {"danh-hieu/co-bo/so-luong": "1"}

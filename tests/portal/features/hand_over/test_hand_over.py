@@ -13,7 +13,7 @@ from tests.portal.features.workspace.correcting.finished_year import votes
 from tests.portal.features.workspace.office import CYCLE, KEEPS_VERSION, day, new_cluster, text_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.support.clock import LAST_YEAR
-from thidua.client._invitation_link import InvitationLink
+from thidua.client.invitation_link import InvitationLink
 from thidua.contracts import units as u
 from thidua.deciding.judge_versions import NEWEST
 

@@ -6,8 +6,8 @@ import pytest
 
 from tests.portal.features.honours.example import SALARY, Clerk, publish, rules
 from tests.portal.features.workspace.office import cluster_events, new_cluster
-from thidua.audit._honours import check_workbooks, read_workbook
 from thidua.audit.findings import Findings
+from thidua.audit.honours import check_workbooks, read_workbook
 
 
 @pytest.fixture

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import get_args
 
-from thidua._honours.records import Entry, Record
-from thidua.contracts._topics.honours import Appraisal, Reach
+from thidua.contracts.topics.honours import Appraisal, Reach
+from thidua.honours.records import Entry, Record
 
 
 def staff(random, count, year, years=10, gaps=0.1):

@@ -8,7 +8,7 @@ import pytest
 
 from tests.portal.features.honours.example import to_xlsx
 from tests.portal.features.honours.reading import exactly, person_with, read, reviewed_staff
-from thidua._honours.records import Entry
+from thidua.honours.records import Entry
 
 LIST = [["Mã", "Họ tên", "Xếp loại 2026"], ["1", "Lê A", "Tốt"]]
 

@@ -8,7 +8,7 @@ import pytest
 
 from tests.portal.features.honours.example import DETAILS, YEAR, to_xlsx
 from tests.portal.features.honours.reading import exactly, read, reviewed_staff
-from thidua._honours.records import Entry
+from thidua.honours.records import Entry
 
 HEAD = ["Mã", "Họ tên", "Xếp loại 2026"]
 YEARS = ["Họ tên", "Xếp loại 2024", "Xếp loại 2025", "Xếp loại 2026"]

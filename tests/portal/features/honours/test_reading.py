@@ -23,8 +23,8 @@ from tests.portal.features.honours.reading import (
     read,
 )
 from tests.support.seeds import seeds
-from thidua._honours.eligibility import Verdict
-from thidua._honours.evaluation import as_of, evaluate
+from thidua.honours.eligibility import Verdict
+from thidua.honours.evaluation import as_of, evaluate
 
 
 @pytest.mark.search

@@ -15,7 +15,7 @@ from services.portal.features.honours.workbook import write_workbook
 from tests.portal.features.honours.example import DETAILS, YEAR, edited, to_xlsx, workbook
 from tests.portal.features.honours.reading import RULES, exactly, read, reviewed_staff
 from tests.portal.features.workspace.office import text_of
-from thidua._honours.records import Record
+from thidua.honours.records import Record
 
 HEAD = ["STT", "Họ và tên", "Xếp loại 2026"]
 REVIEW = {"xem-tep": "yes"}

@@ -28,9 +28,9 @@ from tests.portal.support.imports import (
 )
 from tests.portal.support.table_files import docx, rows_of, xlsx
 from tests.support.seeds import seeds
-from thidua._honours.records import Record
-from thidua.words._years import CALENDAR
+from thidua.honours.records import Record
 from thidua.words.codes import Word
+from thidua.words.years import CALENDAR
 
 MARKS = ("-", "–", "--", "/", "\\", "…", "...", "_", "☐", "□")
 STAFF = "TT|Mã|Họ tên|Xếp loại 2026\n1|A|Lê An|Tốt\n2|B|Hồ Bé|Tốt"

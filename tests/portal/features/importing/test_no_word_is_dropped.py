@@ -17,7 +17,7 @@ from tests.portal.support.imports import (
 )
 from tests.portal.support.table_files import pasted, rows_of
 from tests.support.seeds import seeds
-from thidua.excel._layout import normalise_words
+from thidua.excel.layout import normalise_words
 
 pytestmark = [pytest.mark.search, pytest.mark.slow]
 WORDS = ("zorg", "dự kiến", "không", "năm trước", "cũ", "tạm tính", "rưỡi", "quý")

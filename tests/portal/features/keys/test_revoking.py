@@ -7,7 +7,7 @@ from tests.portal.features.hand_over.secretary import secretary
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.support.joining import issue, join
 from tests.portal.support.open_desk import AUTHORITY
-from thidua.client._access import read_token_digest
+from thidua.client.access import read_token_digest
 from thidua.contracts import units as u
 
 pytestmark = pytest.mark.page

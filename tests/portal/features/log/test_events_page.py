@@ -9,7 +9,7 @@ from services.portal.features.log.events_page import COALESCE_SECONDS, FLOOD_ENT
 from tests.archive.growing_log import SECRET, growing_log
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.sites import site_on
-from thidua.client._access import ACCESS_HEADER
+from thidua.client.access import ACCESS_HEADER
 from thidua.client.door_client import Publisher
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u

@@ -19,7 +19,7 @@ from tests.portal.support.open_desk import AUTHORITY
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding._officers import OfficerDecision
+from thidua.deciding.officers import OfficerDecision
 from thidua.deciding.registry import Restructuring
 
 pytestmark = [pytest.mark.slow, pytest.mark.search]

@@ -25,7 +25,7 @@ from tests.portal.support.two_clusters import (
     two_clusters,
 )
 from tests.support.paths import THREE
-from thidua.contracts._declared import ABOUT, BY_WORD
+from thidua.contracts.declared import ABOUT, BY_WORD
 
 CYCLE = "BVHTTDL/BGPB/2020"
 DESK = "/ban-lam-viec"

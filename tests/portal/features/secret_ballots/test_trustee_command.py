@@ -10,7 +10,7 @@ import pytest
 
 from tests.portal.features.secret_ballots.ceremony import PATH, Ceremony
 from thidua.testing.waiting import PATIENCE
-from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.policy import Policy
 
 pytestmark = pytest.mark.slow

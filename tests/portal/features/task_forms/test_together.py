@@ -12,7 +12,7 @@ from services.portal.core.desk.tasks import available_tasks
 from tests.portal.features.task_forms.award_decision import ALL, DECIDED, decides, events
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk, stopped_before
-from thidua.contracts._declared import BY_WORD
+from thidua.contracts.declared import BY_WORD
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

@@ -9,7 +9,7 @@ from tests.rules.troubled.record import CYCLE, NAMES
 from tests.snapshots.log import AUTHORITY
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts import ballots as b
-from thidua.contracts._declared import ABOUT
+from thidua.contracts.declared import ABOUT
 from thidua.deciding import Recorded
 from thidua.deciding.duties import last_day
 from thidua.deciding.offers import Offer, hypothetical_event, offers

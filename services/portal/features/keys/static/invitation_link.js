@@ -1,4 +1,4 @@
-/** Invitation links and their one-time keys, as in `thidua.client._invitation_link`. A link's fragment is a P-256 private scalar. */
+/** Invitation links and their one-time keys, as in `thidua.client.invitation_link`. A link's fragment is a P-256 private scalar. */
 
 import { base64url } from "./signing.js";
 

@@ -1,4 +1,4 @@
-/** The code that trustees read to each other. It is the twin of thidua.voting._spoken_code. */
+/** The code that trustees read to each other. It is the twin of thidua.voting.spoken_code. */
 
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 const LENGTH = 20;

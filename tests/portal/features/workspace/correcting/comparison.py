@@ -20,8 +20,8 @@ from tests.portal.features.workspace.correcting.finished_year import (
     file,
 )
 from tests.portal.support.open_desk import AUTHORITY
-from thidua.deciding._rule_versions import CLASSES_REDATED_SINCE, TABS_EDITABLE_SINCE
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.rule_versions import CLASSES_REDATED_SINCE, TABS_EDITABLE_SINCE
 
 _CLOSING, _APPROVAL, _SUBMISSION = "diem/ngay-chot", "hoi-nghi/thong-qua", "to-trinh/tep"
 _RECORDERS_OWN = ("giao-uoc/chuc-vu", f"ket-qua/{RECORDER}/")

@@ -1,0 +1,41 @@
+"""The progress of long work, shown only on a terminal."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import contextmanager
+from typing import TYPE_CHECKING
+
+from thidua.cli.terminal import localised
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+
+@contextmanager
+def progress_bar(
+    label: str, *, quiet: bool = False, animated: bool = True
+) -> Iterator[Callable[[int, int], None]]:
+    """
+    Show a bar on standard error until the block ends, and yield a function that takes the work done and its total.
+
+    Until that is called, the bar shows only the elapsed time. A bar that is not *animated* starts no thread,
+    and is drawn at each call.
+    """
+    if quiet or not sys.stderr.isatty():
+        yield lambda _done, _total: None
+        return
+    from rich import console, progress  # noqa: PLC0415 - slow to import
+
+    with progress.Progress(
+        localised(label),
+        progress.BarColumn(),
+        progress.TaskProgressColumn(),
+        progress.TimeElapsedColumn(),
+        console=console.Console(stderr=True),
+        auto_refresh=animated,
+        transient=True,
+        redirect_stdout=False,
+    ) as bar:
+        row = bar.add_task("", total=None)
+        yield lambda done, total: bar.update(row, completed=done, total=total, refresh=not animated)

@@ -1,0 +1,126 @@
+"""Trials: the decision that an event would get, without a change to the outbox or the log."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, Final, Literal
+
+from thidua.client.door_client import DoorBusyError, DoorUnreachableError, _refusal_error
+from thidua.client.holds import is_signer_fault, problem_reason
+from thidua.client.outbox_state import IN_LOG
+from thidua.client.results import earlier_refusal_reason
+from thidua.contracts import CONTRACTS
+from thidua.language import both
+from thidua.refusals import Code
+from thidua.signing import payload_of, sign
+from thidua.signing.trial import TRIAL_TYP
+
+if TYPE_CHECKING:
+    from thidua.client.door_client import Reply
+    from thidua.client.outgoing import Outgoing
+    from thidua.client.publisher_client import PublisherClient
+
+_ATTEMPTS: Final = 3
+_LATER_CHANGES: Final = both(
+    "những thay đổi từ nay đến lúc gửi thật, như hết hạn nộp",
+    "what changes before the real send, such as a deadline that passes",
+)
+_WAITING_EVENTS: Final = both(
+    "ảnh hưởng của các sự kiện còn trong hộp gửi, vốn được gửi trước",
+    "the effect of the outbox's unsent events, which go first",
+)
+_RULES: Final = both(
+    "khóa, quyền gửi và quy định của năm thi đua", "the key, your role and the year's rules"
+)
+_SAME_CONTENT: Final = both(
+    "nội dung có trùng với sự kiện đã dùng mã này không; nếu trùng, gửi thật sẽ nhận lại biên nhận cũ",
+    "whether the event that used this ID is the same; if so, a real send returns its receipt",
+)
+_OLD_SERVER: Final = both(
+    "Máy chủ cũ hơn bản 0.9.0 nên chưa xét thử an toàn được; sự kiện chỉ được kiểm tra mẫu trên máy này.",
+    "The server is older than 0.9.0 and has no safe trial, so the event was only validated locally.",
+)
+_SENT_BEFORE: Final = both(
+    "Sự kiện này đã được ghi từ trước; gửi thật sẽ nhận lại biên nhận cũ.",
+    "This event was recorded earlier; a real send returns its receipt.",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Trial:
+    """The answer to a trial. It is true in a condition only if the server would record the event."""
+
+    state: Literal["would-be-recorded", "would-be-refused", "valid-locally"]
+    not_checked: tuple[str, ...]
+    code: str | None = None
+    reason: str = ""
+
+    def __bool__(self) -> bool:
+        return self.state == "would-be-recorded"
+
+
+def try_event(client: PublisherClient, event: Outgoing) -> Trial:
+    """Validate an event and ask the server about it. Raise what ``publish`` would, or ``RetryError`` in an outage."""
+    event.check()
+    earlier = client.outbox._check_queueable(event)
+    not_checked = [_LATER_CHANGES]
+    if client.outbox.services:
+        not_checked.append(_WAITING_EVENTS)
+    try:
+        reply = _ask_server(client, event)
+    except (DoorBusyError, DoorUnreachableError) as error:
+        hold = client._hold_for(error)
+        if hold.signer_fault is None:
+            raise
+        return Trial("would-be-refused", tuple(not_checked), hold.signer_fault, hold.reason)
+    code = reply.document.get("code")
+    if code == Code.HEADER_INVALID:
+        return Trial("valid-locally", (_RULES, *not_checked), reason=_OLD_SERVER)
+    # A real send repeats the first decision, unless the log has lost it.
+    if earlier is not None and earlier.state in IN_LOG:
+        receipt = client._fetch_receipt(str(earlier.event_hash))
+        if receipt is not None:
+            return _trial_of_repeat(receipt)
+    if reply.is_retryable and reply.outcome != "refused" and not is_signer_fault(reply.document):
+        raise _refusal_error(client.door.url, reply)
+    if code == Code.DUPLICATE_ID:
+        not_checked.append(_SAME_CONTENT)
+    return _trial_of(reply.document, not_checked)
+
+
+def _trial_of(answer: dict[str, Any], not_checked: list[str]) -> Trial:
+    if answer.get("outcome") == "recorded":
+        return Trial("would-be-recorded", tuple(not_checked))
+    return Trial("would-be-refused", tuple(not_checked), answer.get("code"), problem_reason(answer))
+
+
+def _trial_of_repeat(receipt: dict[str, Any]) -> Trial:
+    trial = _trial_of(receipt, [])
+    if trial:
+        return replace(trial, reason=_SENT_BEFORE)
+    return replace(trial, reason=earlier_refusal_reason(receipt))
+
+
+def _ask_server(client: PublisherClient, event: Outgoing) -> Reply:
+    """Send the trial, and repeat it if another worker's event has moved the key's chain in the meantime."""
+    service = CONTRACTS[event.type].service
+    event, time = client.outbox._event_to_send(event, client.now())
+    for _ in range(_ATTEMPTS):
+        head = client.door.head(client.publisher.kid, service)
+        signer = replace(client.publisher, heads={service: head})
+        # Only the payload of this token leaves the process.
+        token = signer.sign(
+            event.type,
+            event.subject,
+            event.data,
+            time=time,
+            event_id=event.id,
+            correction=event.correction,
+            **event.paper,
+        )
+        reply = client.door.rehearse(
+            sign(payload_of(token.encode()), signer.key, signer.kid, TRIAL_TYP)
+        )
+        if reply.document.get("code") not in (Code.CHAIN_EXPECTED, Code.CHAIN_FORK):
+            return reply
+    raise DoorBusyError(client.door.url, str(Code.BUSY), 0)

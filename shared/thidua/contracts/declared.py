@@ -1,0 +1,27 @@
+"""The declarations of all event types, from which the tables of words and remedies are derived."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from thidua.contracts.registry import CONTRACTS, event_of
+
+if TYPE_CHECKING:
+    from thidua.contracts.about import About
+    from thidua.contracts.base import EventData
+
+
+def _declaration(kind: type[EventData]) -> About:
+    about = kind._about() or (event_of(kind.TYPE) or kind)._about()
+    if about is None:
+        raise TypeError(f"{kind.__name__} needs the class method _about(); see CONTRIBUTING.md")
+    return about
+
+
+ABOUT: Final = {wire_type: _declaration(one.data) for wire_type, one in CONTRACTS.items()}
+"""The declaration of each event type by wire name. An earlier version has that of the newest, unless it has its own."""
+
+BY_WORD: Final = {
+    one.data.word(): one.data for one in CONTRACTS.values() if event_of(one.wire_type) is one.data
+}
+"""The newest version of each event type, by its short name."""
