@@ -24,8 +24,8 @@ import typer
 from services.tools.runtime.factories import FACTORIES, PROCESSES
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, SettingsError
+from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
-from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -77,10 +77,10 @@ def run(
     import uvicorn  # noqa: PLC0415 - imported after tuning the garbage collector, for a faster start
     from uvicorn.config import STARTUP_FAILURE  # noqa: PLC0415 - as above
 
-    from thidua.service.http_heads import HeadsInTime  # noqa: PLC0415 - as above
-    from thidua.service.http_server import REQUESTS_SECONDS, Server  # noqa: PLC0415 - as above
-    from thidua.service.logs import set_up  # noqa: PLC0415 - as above
-    from thidua.service.optional_settings import create_without_invalid_features  # noqa: PLC0415 - as above
+    from thidua_server.service.http_heads import HeadsInTime  # noqa: PLC0415 - as above
+    from thidua_server.service.http_server import REQUESTS_SECONDS, Server  # noqa: PLC0415 - as above
+    from thidua_server.service.logs import set_up  # noqa: PLC0415 - as above
+    from thidua_server.service.optional_settings import create_without_invalid_features  # noqa: PLC0415 - as above
 
     set_up(name, level=os.environ.get("THIDUA_LOG_LEVEL", "info"))
     try:

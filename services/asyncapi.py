@@ -36,9 +36,9 @@ from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import Envelope
 from thidua.log import Names, read_entry, write_recorded, write_refused, write_schema_refusal
 from thidua.refusals import Code, problem
-from thidua.service.app import ServiceSettings
-from thidua.service.stream_reader import FOLLOW
 from thidua.signing import Algorithm, SigningKey, parse_jws, sign
+from thidua_server.service.app import ServiceSettings
+from thidua_server.service.stream_reader import FOLLOW
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -16,9 +16,9 @@ from tests.support.paths import SEED, THREE
 from tests.support.seeds import configure_hypothesis
 from tests.support.trust_store import load_authorities_on_demand
 from thidua.deciding import Judgement, RefusalFacts, Refused
+from thidua.garbage_collection import collect_seldom
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import translate_fact
-from thidua.service.garbage_collection import collect_seldom
 from thidua.testing.story import Story
 
 if TYPE_CHECKING:

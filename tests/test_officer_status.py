@@ -15,7 +15,7 @@ OF_OFFICERS_ONLY = set(STATUSES) - {"refused", "ended"}
 READERS = {
     "shared/thidua/deciding/dated_officers.py",
     "shared/thidua/deciding/officers.py",
-    "shared/thidua/deciding/seats.py",
+    "shared/thidua_server/rules/seats.py",
     "shared/thidua/deciding/registry.py",
     # The rules of released judge versions
     "services/ballots/domain/event_context.py",

@@ -10,7 +10,7 @@ from pydantic import SecretStr
 from services.access.mode import ACCESS, Mode, parse_mode
 from services.access.publisher_tokens import TokenDigests, read_tokens
 from thidua.errors import SettingsError
-from thidua.service.settings import Settings
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -26,9 +26,9 @@ from services.reporting.database import all_generations, has_bookkeeping_tables,
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock
-from thidua.log.replication import ReplicatedRedis
-from thidua.service.background import BackgroundTask
-from thidua.service.sentinel import is_sentinel_url
+from thidua_server.redis_log.replication import ReplicatedRedis
+from thidua_server.service.background import BackgroundTask
+from thidua_server.service.sentinel import is_sentinel_url
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -25,10 +25,10 @@ from thidua.tlog.notes import read_checkpoint
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from thidua.log.redis_log import RedisLog
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.policy import Policy
     from thidua.tlog.tiles import TileFolder
+    from thidua_server.redis_log.redis_log import RedisLog
 
 log = structlog.get_logger(__name__)
 

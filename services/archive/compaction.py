@@ -21,11 +21,11 @@ import structlog
 
 from thidua.clock import from_ms, local_day
 from thidua.log.entry import arrival_of
-from thidua.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.kept_notes import PACKED, KeptNotes
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import KEPT, WIDTH
+from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

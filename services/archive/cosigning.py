@@ -14,9 +14,9 @@ import httpx
 import structlog
 
 from thidua.network import failure_reason
-from thidua.service.background import BackgroundTask
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.witness import SIZE_TYPE, write_request
+from thidua_server.service.background import BackgroundTask
 
 if TYPE_CHECKING:
     from services.archive.store import Archive, SealedLog

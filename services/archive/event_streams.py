@@ -21,8 +21,8 @@ from redis.exceptions import ResponseError
 from services.archive.event_source import position_of
 from services.archive.subscribers import BUILT_IN_SUBSCRIBERS, subscribers_with_redis_user
 from thidua.log.names import parse_stream_id
-from thidua.log.replication import ReplicatedRedis
-from thidua.service.background import BackgroundTask
+from thidua_server.redis_log.replication import ReplicatedRedis
+from thidua_server.service.background import BackgroundTask
 
 if TYPE_CHECKING:
     from services.archive.event_source import Batch, EventSource, Head

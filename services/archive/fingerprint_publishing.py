@@ -17,8 +17,8 @@ from services.reporting.fingerprint import (
 )
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.atomic_files import write_whole
-from thidua.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.prints import FOLDER, PublishedPrints
+from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

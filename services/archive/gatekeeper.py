@@ -14,7 +14,7 @@ import structlog
 
 from services.archive.store import archived_page_reader
 from thidua.log import EntryError
-from thidua.log.redis_log import RedisLog
+from thidua_server.redis_log.redis_log import RedisLog
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence

@@ -12,8 +12,8 @@ from services.reporting.database import has_bookkeeping_tables
 from services.reporting.projections.log.entries import timeline
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.log import read_entry
-from thidua.service.store_faults import StoreFault, fault_of
 from thidua.signing import parse_jws
+from thidua_server.service.store_faults import StoreFault, fault_of
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from thidua.service.metrics import Metrics
+from thidua_server.service.metrics import Metrics
 
 
 class ArchiveMetrics(Metrics):

@@ -21,15 +21,15 @@ from thidua.contracts.envelope import type_of
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
-from thidua.service.background import BackgroundTask
 from thidua.signing import payload_of
+from thidua_server.service.background import BackgroundTask
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from pathlib import Path
 
     from services.archive.store import Archive, SealedLog
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 log = structlog.get_logger(__name__)
 

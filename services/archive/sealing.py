@@ -15,10 +15,10 @@ from services.archive.gatekeeper import CLOSED, PAGE, WriteGateController
 from services.archive.metrics import ArchiveMetrics
 from services.archive.store import ArchiveLockedError
 from thidua.errors import StopError, ThiduaError
-from thidua.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
-from thidua.service.stream_reader import Follower
-from thidua.service.tracing import ConsumerSpans, traced
 from thidua.signing import parse_jws
+from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
+from thidua_server.service.stream_reader import Follower
+from thidua_server.service.tracing import ConsumerSpans, traced
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from services.archive.auto_trim import AutoTrimmer
     from services.archive.store import Archive
     from thidua.log import EventLog
-    from thidua.service.stream_reader import RawEntry
+    from thidua_server.service.stream_reader import RawEntry
 
 log = structlog.get_logger(__name__)
 

@@ -31,8 +31,8 @@ if TYPE_CHECKING:
 
     from services.archive.check_results import VerificationRecord
     from services.archive.store import Archive, SealedLog
-    from thidua.service.background import BackgroundTask
     from thidua.tlog.policy import Policy
+    from thidua_server.service.background import BackgroundTask
 
 log = structlog.get_logger(__name__)
 

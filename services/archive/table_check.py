@@ -25,9 +25,9 @@ from services.reporting.snapshot import read_snapshot
 from thidua.atomic_files import write_whole
 from thidua.audit.checks import Verdict
 from thidua.clock import format_instant
-from thidua.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.prints import FOLDER, compare, read_prints
+from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -23,10 +23,10 @@ from thidua.tlog.tiles import CHECKPOINT, KEPT, read_inside
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from thidua.log.redis_log import RedisLog
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.policy import Policy
     from thidua.tlog.tiles import TileFolder
+    from thidua_server.redis_log.redis_log import RedisLog
 
 FOLLOWERS: Final = (*SERVICES, "projector", "archive")
 PAGE: Final = 1000

@@ -13,11 +13,11 @@ from faststream.redis import RedisBroker, StreamSub
 from services.ballots.domain.judge import JUDGE
 from services.ballots.page.routes import BallotsSettings, routes_of_service
 from thidua.log import EventLog, Names
-from thidua.service.committing_log import open_log
-from thidua.service.deciding_service import DecidingService
-from thidua.service.decoders import InboxBatch, decode_inbox, decode_last_position
-from thidua.service.in_order import BATCHES_WITHOUT_GROUP, OrderedRouter
-from thidua.service.stream_reader import new_broker, new_client
+from thidua_server.service.committing_log import open_log
+from thidua_server.service.deciding_service import DecidingService
+from thidua_server.service.decoders import InboxBatch, decode_inbox, decode_last_position
+from thidua_server.service.in_order import BATCHES_WITHOUT_GROUP, OrderedRouter
+from thidua_server.service.stream_reader import new_broker, new_client
 
 
 def add_subscribers(

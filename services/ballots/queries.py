@@ -52,14 +52,14 @@ from thidua.contracts.ballots import ConferenceClosed, ConferenceOpened, Diverge
 from thidua.contracts.base import next_year
 from thidua.contracts.secret_ballots import ElectionDrafted, KeyShareDestroyed
 from thidua.deciding import Recorded
-from thidua.deciding.awards import Rejection, recorded_rejection
 from thidua.deciding.frozen import replace
-from thidua.deciding.meetings import MeetingKind, is_by_election, is_put_to_meeting
 from thidua.deciding.offers import NOTHING, TEXT, free_name, hypothetical_event
 from thidua.deciding.officers import officers_on
-from thidua.deciding.opaque_state import OpaqueState, unwrap
-from thidua.deciding.seats import Seat
 from thidua.deciding.steps import step_key
+from thidua_server.rules.awards import Rejection, recorded_rejection
+from thidua_server.rules.meetings import MeetingKind, is_by_election, is_put_to_meeting
+from thidua_server.rules.opaque_state import OpaqueState, unwrap
+from thidua_server.rules.seats import Seat
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping

@@ -16,13 +16,13 @@ from thidua.contracts.envelope import Envelope
 from thidua.contracts.units import ClockAdvanced, KeyRevoked
 from thidua.deciding.log_index import service_key_id
 from thidua.deciding.registry import Key
-from thidua.deciding.sandbox_time import LAST_ARRIVAL_MS, too_early
 from thidua.errors import MalformedError, RejectError, SignatureError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
 from thidua.signing import ParsedJws, VerifyingKey, parse_jws, parse_payload
 from thidua.signing.trial import TRIAL_TYP, with_event_header
+from thidua_server.rules.sandbox_time import LAST_ARRIVAL_MS, too_early
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -27,12 +27,13 @@ from services.door.redis_streams import PublisherStreams
 from services.door.routes import event_routes
 from services.door.settings import DoorSettings
 from thidua.client.access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
-from thidua.log import Names, clock_watch
-from thidua.log.entry_index import EntryIndex
-from thidua.service.background import BackgroundTask
-from thidua.service.garbage_collection import collect_seldom
-from thidua.service.health_routes import tell_health
-from thidua.service.stream_reader import (
+from thidua.garbage_collection import collect_seldom
+from thidua.log import Names
+from thidua_server.redis_log import clock_watch
+from thidua_server.redis_log.entry_index import EntryIndex
+from thidua_server.service.background import BackgroundTask
+from thidua_server.service.health_routes import tell_health
+from thidua_server.service.stream_reader import (
     REDIS_SILENT,
     Follower,
     new_broker,
@@ -40,8 +41,8 @@ from thidua.service.stream_reader import (
     wait_for_redis,
     why_not_ready,
 )
-from thidua.service.tracing import FASTAPI, Tracing, stop
-from thidua.service.whole_log import whole_log
+from thidua_server.service.tracing import FASTAPI, Tracing, stop
+from thidua_server.service.whole_log import whole_log
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

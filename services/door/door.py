@@ -48,9 +48,9 @@ from thidua.refusals import Code
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from thidua.log.redis_log import RedisLog
-    from thidua.service.tracing import Tracing
     from thidua.signing import ParsedJws, SigningKey
+    from thidua_server.redis_log.redis_log import RedisLog
+    from thidua_server.service.tracing import Tracing
 
 log = structlog.get_logger(__name__)
 

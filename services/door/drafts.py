@@ -14,9 +14,9 @@ from pydantic import BaseModel, ConfigDict, Field, StringConstraints
 
 from services.door.admission import NotAdmittedError
 from thidua.deciding.log_index import id_key
-from thidua.log.redis_log import Script
-from thidua.log.replication import ReplicatedRedis
 from thidua.refusals import Code
+from thidua_server.redis_log.redis_log import Script
+from thidua_server.redis_log.replication import ReplicatedRedis
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from thidua.log.redis_log import Script
+from thidua_server.redis_log.redis_log import Script
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

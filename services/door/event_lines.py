@@ -6,7 +6,7 @@ import logging
 from typing import TYPE_CHECKING
 
 from services.door.admission import NotAdmittedError, UnverifiedError, parse_envelope, parse_token
-from thidua.service.event_lines import EventLines
+from thidua_server.service.event_lines import EventLines
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -25,20 +25,20 @@ from thidua.clock import format_ms
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import service_source
 from thidua.log import read_entry
-from thidua.log.replication import ReplicatedRedis
 from thidua.refusals import Code
-from thidua.service.indexing import entries_under, standing
 from thidua.signing import parse_jws
+from thidua_server.redis_log.replication import ReplicatedRedis
+from thidua_server.service.indexing import entries_under, standing
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from services.door.admission import AuthenticatedEvent
     from thidua.log import Entry
-    from thidua.log.entry_index import EntryIndex
-    from thidua.log.redis_log import RedisLog
-    from thidua.service.stream_reader import RawEntry
     from thidua.signing import SigningKey
+    from thidua_server.redis_log.entry_index import EntryIndex
+    from thidua_server.redis_log.redis_log import RedisLog
+    from thidua_server.service.stream_reader import RawEntry
 
 PAGE: Final = 1000
 FOLLOWERS: Final = (*SERVICES, "projector", "archive")

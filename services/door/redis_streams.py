@@ -24,7 +24,7 @@ from thidua.log import Drain, Receipt, UnloggedAnswer
 from thidua.log.names import parse_stream_id
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-from thidua.service.stream_reader import Follower
+from thidua_server.service.stream_reader import Follower
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from services.door.door import Door
     from services.door.traces import ArrivingEvents
     from thidua.log import Names
-    from thidua.service.stream_reader import RawEntry
+    from thidua_server.service.stream_reader import RawEntry
 
 log = structlog.get_logger(__name__)
 

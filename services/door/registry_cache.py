@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 from thidua.clock import to_ms
 from thidua.contracts import Event
 from thidua.deciding.registry import Key, Registry
-from thidua.deciding.sandbox_time import LAST_ARRIVAL_MS
 from thidua.deciding.state import Registries
 from thidua.signing import payload_of
 from thidua.words.terms import CLUSTER
+from thidua_server.rules.sandbox_time import LAST_ARRIVAL_MS
 
 if TYPE_CHECKING:
     from thidua.log import Entry

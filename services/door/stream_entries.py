@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.door.admission import UnverifiedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
-from thidua.service.stream_reader import TRACEPARENT
 from thidua.signing.jws import MAX_TOKEN_BYTES
+from thidua_server.service.stream_reader import TRACEPARENT
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

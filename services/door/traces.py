@@ -12,8 +12,8 @@ from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from thidua.contracts import wire_names
 from thidua.contracts.ballots import VoteCast, VoteCorrected, WrittenOpinionReceived
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
-from thidua.service.logs import in_trace
-from thidua.service.tracing import CODE, about, traceparent
+from thidua_server.service.logs import in_trace
+from thidua_server.service.tracing import CODE, about, traceparent
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from opentelemetry.trace import Span
 
-    from thidua.service.tracing import Tracing
+    from thidua_server.service.tracing import Tracing
 
 VOTE_TYPES: Final = wire_names(
     VoteCast,

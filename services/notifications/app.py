@@ -36,10 +36,10 @@ from thidua.clock import WallClock
 from thidua.errors import RetryError
 from thidua.log import Names
 from thidua.refusals import Code, problem
-from thidua.service.background import BackgroundTask
-from thidua.service.health_routes import tell_health
-from thidua.service.optional_settings import rejections
-from thidua.service.stream_reader import REDIS_SILENT, new_broker
+from thidua_server.service.background import BackgroundTask
+from thidua_server.service.health_routes import tell_health
+from thidua_server.service.optional_settings import rejections
+from thidua_server.service.stream_reader import REDIS_SILENT, new_broker
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Iterable

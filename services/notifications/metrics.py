@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from thidua.service.metrics import Figures
+from thidua_server.service.metrics import Figures
 
 if TYPE_CHECKING:
     from services.notifications.report import DeliveryReport

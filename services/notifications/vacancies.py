@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection
 
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.deciding.seats import Seat
+    from thidua_server.rules.seats import Seat
 
 _ASKED: Final = "asked_seats"
 """The variable that holds the keys of the requests that were mailed and still stand, by cycle."""

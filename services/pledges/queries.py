@@ -9,7 +9,7 @@ from services.pledges.domain.context import pledge_members
 from services.pledges.domain.pledge.signing import check_pledge_in_force
 from services.pledges.domain.pledge.targets import cycle_with_targets
 from thidua.clock import local_day
-from thidua.deciding.opaque_state import OpaqueState, unwrap
+from thidua_server.rules.opaque_state import OpaqueState, unwrap
 
 if TYPE_CHECKING:
     from datetime import datetime

@@ -18,8 +18,8 @@ from services.portal.site import add_site
 from services.reporting.log_process import engine_from_settings, new_app
 from services.reporting.settings import ArchiveReaderSettings
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
-from thidua.service.health_routes import tell_health
-from thidua.service.store_faults import StoreFault, StoreRefusedError, fault_of
+from thidua_server.service.health_routes import tell_health
+from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

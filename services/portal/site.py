@@ -73,7 +73,7 @@ from services.portal.features.voting import routes as voting
 from services.portal.features.workspace import routes as workspace
 from services.portal.features.year import routes as year
 from services.reporting.settings import image_type
-from thidua.service.garbage_collection import collect_after_large_work
+from thidua.garbage_collection import collect_after_large_work
 
 if TYPE_CHECKING:
     from fastapi import FastAPI

@@ -21,9 +21,9 @@ from services.reporting.projector import Projector
 from services.reporting.projector_component import ProjectorComponent
 from services.reporting.rebuild import BATCH_SIZE
 from services.reporting.settings import ArchiveReaderSettings
-from thidua.service.decoders import decode_log_entries
-from thidua.service.in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
-from thidua.service.tracing import traced
+from thidua_server.service.decoders import decode_log_entries
+from thidua_server.service.in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
+from thidua_server.service.tracing import traced
 
 GATHER_SECONDS: Final = 0.02
 """The pause after a multi-entry batch, to let entries accumulate. A transaction costs as much as twenty entries."""

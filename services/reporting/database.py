@@ -37,7 +37,7 @@ from services.reporting.columns import METADATA, JsonText, integer_column
 from services.reporting.database_errors import install_error_classifier
 from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from thidua.errors import RetryError
-from thidua.service.store_faults import StoreFault, StoreRefusedError
+from thidua_server.service.store_faults import StoreFault, StoreRefusedError
 
 State = Literal["live", "building", "kept"]
 

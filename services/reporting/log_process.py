@@ -12,20 +12,20 @@ from faststream.redis import RedisBroker
 
 from services.reporting.database import open_engine
 from services.reporting.settings import ArchiveReaderSettings
+from thidua.garbage_collection import collect_seldom
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.garbage_collection import collect_seldom
-from thidua.service.health_routes import tell_health
-from thidua.service.progress import ProgressReporter
-from thidua.service.settings import Settings
-from thidua.service.stream_reader import (
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.health_routes import tell_health
+from thidua_server.service.progress import ProgressReporter
+from thidua_server.service.settings import Settings
+from thidua_server.service.stream_reader import (
     NOT_RUNNING,
     REDIS_SILENT,
     new_broker,
     new_client,
     wait_for_redis,
 )
-from thidua.service.tracing import FASTAPI, ConsumerSpans, Tracing, stop
+from thidua_server.service.tracing import FASTAPI, ConsumerSpans, Tracing, stop
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable, Sequence
@@ -33,9 +33,9 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from thidua.service.background import BackgroundTask
-    from thidua.service.in_order import OrderedReader
-    from thidua.service.metrics import Metrics
+    from thidua_server.service.background import BackgroundTask
+    from thidua_server.service.in_order import OrderedReader
+    from thidua_server.service.metrics import Metrics
 
 log = structlog.get_logger(__name__)
 

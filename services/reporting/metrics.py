@@ -14,8 +14,8 @@ from services.reporting.projections.keys.keys import (
 from services.reporting.projections.log.parked import parked
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.clock import parse_instant
-from thidua.service.key_label import key_label
-from thidua.service.metrics import Figures, Metrics
+from thidua_server.service.key_label import key_label
+from thidua_server.service.metrics import Figures, Metrics
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine

@@ -15,9 +15,9 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import UNSAID
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding.award_progress import NO_AWARDS, YearProgress
-from thidua.deciding.joining import fell_due_before
-from thidua.deciding.pledge import target_applies
+from thidua_server.rules.award_progress import NO_AWARDS, YearProgress
+from thidua_server.rules.joining import fell_due_before
+from thidua_server.rules.pledge import target_applies
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -35,7 +35,7 @@ from services.reporting.projections.log.parked import park_entries, parked
 from services.reporting.rebuild import switch_generation
 from services.reporting.rows import BufferedRows
 from thidua.errors import LogCorruptError, RetryError, StopError
-from thidua.service.store_faults import StoreFault, StoreRefusedError, fault_of
+from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from thidua.log.redis_log import RedisLog
-    from thidua.service.background import BackgroundTask
-    from thidua.service.in_order import OrderedReader
+    from thidua_server.redis_log.redis_log import RedisLog
+    from thidua_server.service.background import BackgroundTask
+    from thidua_server.service.in_order import OrderedReader
 
 DATABASE_WAIT_SECONDS: Final = 60.0
 """The time for which a starting process waits for the database before it exits and is restarted."""

@@ -16,10 +16,11 @@ from services.units.domain.scoring.standings import rank, scoring_version
 from services.units.domain.year import is_registration_needed
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import RankingRechecked
-from thidua.deciding.joining import joining_days
 from thidua.deciding.offers import NOTHING, hypothetical_event
-from thidua.deciding.opaque_state import OpaqueState, unwrap
-from thidua.deciding.points import (
+from thidua.deciding.registry import Frame
+from thidua_server.rules.joining import joining_days
+from thidua_server.rules.opaque_state import OpaqueState, unwrap
+from thidua_server.rules.points import (
     Exemption,
     Reporting,
     Score,
@@ -27,7 +28,6 @@ from thidua.deciding.points import (
     points_of,
     sum_for_unit,
 )
-from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

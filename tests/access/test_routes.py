@@ -37,10 +37,10 @@ from thidua.audit.authentic import Authenticity
 from thidua.client.access import is_challenge, read_token_digest
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
 from thidua.contracts import units as u
-from thidua.service.whole_log import SealedSite
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.notes import NoteSigner
+from thidua_server.service.whole_log import SealedSite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -11,7 +11,7 @@ from services.archive.event_streams import BODY_FIELD, StreamPublisher
 from tests.archive.growing_log import SECRET, growing_log
 from thidua.client.feed import FeedEvent, GapFiller, HistoryLostError
 from thidua.log import Names
-from thidua.log.replication import ReplicatedRedis
+from thidua_server.redis_log.replication import ReplicatedRedis
 
 STREAM = Names().events("notifications")
 

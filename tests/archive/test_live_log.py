@@ -22,10 +22,10 @@ from services.reporting.log_process import LogConnections
 from services.reporting.metrics import ProjectorMetrics
 from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
 from thidua.log.names import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_broker, new_client, wait_for_redis
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_broker, new_client, wait_for_redis
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable

@@ -13,8 +13,8 @@ from services.tools.operations.recovery.restore_log import (
 )
 from tests.audit.copies import Copy
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client
 
 N = Names()
 NOW = 1_767_574_800_000

@@ -16,10 +16,10 @@ from services.archive.sealing import LogArchiver
 from services.archive.store import Archive
 from thidua.audit.authentic import Authenticity
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_broker, new_client, wait_for_redis
 from thidua.signing import SigningKey
 from thidua.tlog.notes import NoteSigner
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_broker, new_client, wait_for_redis
 
 
 async def seal(url: str, folder: Path, key: Path, origin: str) -> None:

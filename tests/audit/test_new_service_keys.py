@@ -18,10 +18,10 @@ from thidua.deciding.batch import Signer
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.errors import RetryError
 from thidua.log import read_entry
-from thidua.service.commit_point import CommitPoint
-from thidua.service.committing_log import CommittingLog
-from thidua.service.loop import DecisionLoop, inbox_item
 from thidua.signing import Algorithm, SigningKey
+from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.committing_log import CommittingLog
+from thidua_server.service.loop import DecisionLoop, inbox_item
 
 pytestmark = pytest.mark.foreign
 

@@ -16,8 +16,8 @@ from services.archive.store import PUBLIC, Archive
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable

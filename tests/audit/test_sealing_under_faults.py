@@ -28,7 +28,7 @@ from thidua.tlog.notes import read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, KEPT, check_levels
 
 if TYPE_CHECKING:
-    from thidua.service.embedded_redis import RedisServer
+    from thidua_server.service.embedded_redis import RedisServer
 
 KILLS = int(os.environ.get("THIDUA_KILLS", "6"))
 """``make test-long`` asks for more."""

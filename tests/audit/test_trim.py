@@ -33,15 +33,15 @@ from thidua.audit.authentic import Authenticity
 from thidua.deciding.batch import Signer
 from thidua.errors import LogTrimmedError
 from thidua.log import Names
-from thidua.log.entry_index import EntryIndex
-from thidua.log.redis_log import RedisLog
-from thidua.service.loop import DecisionLoop
-from thidua.service.stream_reader import new_client
-from thidua.service.whole_log import SealedFolder, SealedSite, WholeLog
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import Group, Policy, read_policy, write_policy
 from thidua.tlog.tiles import CHECKPOINT, bundle_path
+from thidua_server.redis_log.entry_index import EntryIndex
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.loop import DecisionLoop
+from thidua_server.service.stream_reader import new_client
+from thidua_server.service.whole_log import SealedFolder, SealedSite, WholeLog
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine
@@ -50,7 +50,7 @@ if TYPE_CHECKING:
     from click.testing import Result
 
     from thidua.log import Entry
-    from thidua.service.whole_log import Sealed
+    from thidua_server.service.whole_log import Sealed
 
 RUN = CliRunner()
 LOG = Names().log

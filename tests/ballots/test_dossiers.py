@@ -34,9 +34,9 @@ from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
-from thidua.deciding.working_days import add_working_days
 from thidua.refusals import Code
 from thidua.testing.story import Story
+from thidua_server.rules.working_days import add_working_days
 
 QUALIFIED = b.DossierAppraised(unit="HGI", result="qualified")
 

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from tests.bench.load import Signed
 from thidua.deciding.judge_versions import NEWEST
-from thidua.service.embedded_redis import RedisServer
+from thidua_server.service.embedded_redis import RedisServer
 
 COMMITS: Final = {
     "0.2.0": "f8ba2268",

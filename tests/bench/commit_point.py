@@ -29,7 +29,7 @@ from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import DEADLINE, cpu_seconds
 from tests.support.s3_server import S3Server
 from thidua.client.publisher_client import BATCH
-from thidua.service.embedded_redis import RedisServer
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

@@ -32,11 +32,11 @@ from tests.bench.measures import bench, cpu_seconds
 from thidua.client.door_client import DoorClient
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient
-from thidua.log.redis_log import RedisLog
-from thidua.service.embedded_redis import LOOPBACK
-from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, parse_jws
 from thidua.signing.base64url import decode_base64url
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence

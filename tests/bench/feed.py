@@ -19,10 +19,10 @@ from services.archive.event_streams import BODY_FIELD
 from services.archive.store import SealedLog
 from tests.bench.load import admit
 from tests.bench.measures import DEADLINE, bench, cpu_seconds
-from thidua.log.redis_log import RedisLog
-from thidua.service.embedded_redis import LOOPBACK
-from thidua.service.stream_reader import new_client
 from thidua.tlog.tiles import CHECKPOINT
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from pathlib import Path

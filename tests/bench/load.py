@@ -29,10 +29,10 @@ from thidua.contracts.units import CycleClosed
 from thidua.deciding.batch import InboxItem, Signer
 from thidua.deciding.genesis import Founding
 from thidua.log import Admission, Admitted, Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.loop import BATCH, DecisionLoop, inbox_item
-from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.loop import BATCH, DecisionLoop, inbox_item
+from thidua_server.service.stream_reader import new_client
 
 ORIGIN: Final = "sandbox/bench"
 SEED: Final = Path(__file__).parents[2] / "services" / "tools" / "scenarios" / "border-2020.jsonl"

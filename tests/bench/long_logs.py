@@ -18,8 +18,8 @@ from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import bench, settled
 from tests.bench.years import PATIENCE, backed_up, on_disk, trimmed
 from thidua.clock import from_ms
-from thidua.service.embedded_redis import RedisServer
 from thidua.testing.waiting import wait_until
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -23,10 +23,10 @@ from services.tools.runtime.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.embedded_redis import RedisServer
-from thidua.service.loop import BATCH, DecisionLoop
-from thidua.service.stream_reader import new_client
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.embedded_redis import RedisServer
+from thidua_server.service.loop import BATCH, DecisionLoop
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

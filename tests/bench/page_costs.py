@@ -26,7 +26,7 @@ from services.portal.features.secret_ballots.trustee_page import trustee_path
 from services.portal.site import add_site
 from tests.bench.province import AUTHORITY, build_province, unit_code
 from tests.bench.signatures import sample_signatures, verification_us
-from thidua.service.garbage_collection import collect_seldom
+from thidua.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -26,7 +26,7 @@ from tests.bench.peer_stores import Eventsourcing, Intake, MessageDb, SentInPost
 from tests.bench.signatures import verification_us
 from tests.tools.scenarios.many_units import year_of
 from thidua.contracts.envelope import read_envelope
-from thidua.service.garbage_collection import collect_seldom
+from thidua.garbage_collection import collect_seldom
 from thidua.signing import parse_jws
 from thidua.testing.servers import own_postgres
 

@@ -33,10 +33,10 @@ from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts.units import UnitRegisteredV2
 from thidua.deciding.genesis import first_entries
-from thidua.service.bucket import BucketAddress
 from thidua.signing import Algorithm
 from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner
+from thidua_server.service.bucket import BucketAddress
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

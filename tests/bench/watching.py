@@ -22,7 +22,7 @@ from tests.bench.commit_point import (
 )
 from tests.bench.measures import cpu_seconds
 from tests.bench.page_scripts import WAIT_SECONDS, script_constant
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 PAGES = 100
 QUIET_SECONDS = 40

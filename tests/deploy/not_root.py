@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 from tests.deploy.checkout import COMPOSE, Checkout
 from tests.deploy.manual import TLS, commands, find_command
 from tests.deploy.proof import require
-from thidua.service.embedded_redis import LOOPBACK
 from thidua.testing.waiting import wait_until
+from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from tests.deploy.stack import Stack

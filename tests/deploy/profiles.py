@@ -7,7 +7,7 @@ from tests.deploy.checkout import Checkout
 from tests.deploy.manual import ROOT
 from tests.deploy.proof import require
 from tests.deploy.stack import OURS, STORES, get, run
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 _LOGO = '<svg xmlns="http://www.w3.org/2000/svg"/>'
 _SERVICES = {"tls": "proxy", "monitoring": "prometheus"}

@@ -20,8 +20,8 @@ from tests.deploy.stack import OURS, STORES, StackError, get, run
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import DoorClient
 from thidua.deciding.genesis import BY as GENESIS
-from thidua.service.embedded_redis import LOOPBACK
 from thidua.signing import parse_jws
+from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 
 from thidua.log import Entry, read_entry
-from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.signing import SigningKey
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from services.tools.scenarios.format import Setup
@@ -51,8 +51,8 @@ KILL: Final = "import os, sys; os.kill(int(sys.argv[1]), 9)"
 READ_LOG: Final = """
 import asyncio, base64
 from thidua.log import Names
-from thidua.service.settings import Settings
-from thidua.service.stream_reader import new_client
+from thidua_server.service.settings import Settings
+from thidua_server.service.stream_reader import new_client
 
 async def read():
     client = new_client(Settings.from_environment().redis_url.get_secret_value())

@@ -38,9 +38,9 @@ from thidua.client.door_client import Publisher
 from thidua.clock import parse_rfc3339, to_ms
 from thidua.log import Names
 from thidua.log.entry import write_recorded
-from thidua.service.app import ServiceSettings
-from thidua.service.stream_reader import new_client
 from thidua.testing.servers import own_redis, redis_binary
+from thidua_server.service.app import ServiceSettings
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -49,8 +49,8 @@ if TYPE_CHECKING:
     from typer.testing import Result
 
     from thidua.deciding.genesis import Founding
-    from thidua.service.embedded_redis import RedisServer
     from thidua.testing.servers import Generation
+    from thidua_server.service.embedded_redis import RedisServer
 
 NAMES: Final = Names()
 OWN, RECEIPTS = NAMES.incoming("LCA"), NAMES.receipts("LCA")

@@ -15,7 +15,7 @@ from services.door.certificate_subject import common_name
 from tests.deploy.proxies import house, nginx
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from thidua.client.identity import find_identity
-from thidua.service.embedded_redis import LOOPBACK
+from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

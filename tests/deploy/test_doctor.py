@@ -20,8 +20,8 @@ from services.tools.operations.doctor import (
 )
 from services.tools.operations.health.assessment import PROCESSES
 from tests.deploy.healthy_system import WELL
-from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey
+from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -17,7 +17,7 @@ from services.tools.operations.health.entry_points import (
 )
 from tests.support.certificates import LIFETIME, PRIVATE, issued
 from tests.support.loopback import listening
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 
 class Door(BaseHTTPRequestHandler):

@@ -16,8 +16,8 @@ from services.reporting.snapshot import read_snapshot
 from services.tools.operations.provisioning.postgres_roles import create_roles_sql
 from services.tools.scenarios.demo import SEED
 from tests.support.played import played
-from thidua.service.store_faults import StoreRefusedError
 from thidua.testing.servers import own_postgres
+from thidua_server.service.store_faults import StoreRefusedError
 
 pytestmark = pytest.mark.postgres
 SCRIPT = create_roles_sql({"reporting": "a", "reader": "b"})

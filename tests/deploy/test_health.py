@@ -35,8 +35,8 @@ from services.tools.operations.status import (
 from tests.deploy.healthy_system import BACKED_UP, DISK, DOOR, HOST, LATEST, MEMORY, WELL
 from tests.support.languages import assert_only
 from thidua.language import Language, both, in_language, join
-from thidua.service.embedded_redis import free_port
-from thidua.service.key_label import key_label
+from thidua_server.service.embedded_redis import free_port
+from thidua_server.service.key_label import key_label
 
 if TYPE_CHECKING:
     from pathlib import Path

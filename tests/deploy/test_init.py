@@ -13,7 +13,7 @@ from typer.testing import CliRunner
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.init import init
 from services.tools.setup.log_app import app as log_app
-from thidua.service.embedded_redis import free_port
+from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -24,7 +24,7 @@ from services.tools.operations.status import PORTS as ASKED_ON
 from services.tools.runtime.factories import APART, OPTIONAL, PROCESSES
 from tests.deploy.stack import DEPLOY
 from tests.support.clock import real_now
-from thidua.service.metrics import DecidingMetrics, Figures
+from thidua_server.service.metrics import DecidingMetrics, Figures
 
 FOLDER: Final = DEPLOY / "prometheus"
 CONFIG: Final[dict[str, Any]] = yaml.safe_load((FOLDER / "prometheus.yml").read_text("utf-8"))

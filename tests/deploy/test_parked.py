@@ -13,7 +13,7 @@ from typer.testing import CliRunner
 from services.tools.operations.health.parked import ReportingUnavailableError
 from services.tools.operations.status import parked
 from tests.support.loopback import listening
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

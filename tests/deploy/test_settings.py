@@ -24,8 +24,8 @@ from services.tools.operations.status import parked_list
 from services.tools.serve.commands import serve
 from tests.deploy.stack import DEPLOY, IN_VOLUMES, variables
 from thidua.cli.terminal import LANGUAGE_VARIABLE
-from thidua.service.app import ServiceSettings
-from thidua.service.settings import Settings
+from thidua_server.service.app import ServiceSettings
+from thidua_server.service.settings import Settings
 
 ROOT = DEPLOY.parent
 PAGE = (ROOT / "docs" / "settings.md").read_text("utf-8")

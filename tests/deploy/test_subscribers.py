@@ -29,11 +29,11 @@ from thidua.cli import events
 from thidua.client.feed import Feed, FeedFilter
 from thidua.event_stream import EventStream
 from thidua.log import Names
-from thidua.service.embedded_redis import LOOPBACK, free_port
-from thidua.service.stream_reader import new_client
 from thidua.subscriber import GroupLostError
 from thidua.testing.servers import own_redis, redis_binary
 from thidua.testing.waiting import until, wait_until
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.stream_reader import new_client
 
 MANUAL = Path(__file__).parents[2] / "docs" / "consuming-events.md"
 [EXAMPLE] = [block.text for block in blocks(MANUAL) if "app = FastStream(" in block.text]

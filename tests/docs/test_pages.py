@@ -19,8 +19,8 @@ from tests.docs.markdown_pages import FENCE, ROOT, blocks, spans, text
 from tests.support.command_tree import commands, options
 from thidua.audit.checks import CHECKS
 from thidua.client.identity import NAMES
-from thidua.service.app import ServiceSettings
-from thidua.service.settings import Settings
+from thidua_server.service.app import ServiceSettings
+from thidua_server.service.settings import Settings
 
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
 PATH = re.compile(

@@ -26,11 +26,11 @@ from thidua.clock import format_instant, to_ms
 from thidua.contracts import SERVICES, service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.log import Entry, Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
 from thidua.testing.servers import own_redis
 from thidua.testing.waiting import PATIENCE
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.format import Line
     from thidua.deciding.genesis import Founding
-    from thidua.service.embedded_redis import RedisServer
+    from thidua_server.service.embedded_redis import RedisServer
 
 THREE: Final = Path(__file__).parents[1] / "tools" / "scenarios" / "three-2023.jsonl"
 UNTIL: Final = "thidua.units.cross-check-planned.v1"

@@ -24,13 +24,13 @@ from thidua.clock import format_ms, parse_rfc3339, to_ms
 from thidua.contracts import service_of
 from thidua.deciding.batch import Signer
 from thidua.log import Admission, Names
-from thidua.log.entry_index import EntryIndex
-from thidua.log.redis_log import RedisLog
-from thidua.service.loop import DecisionLoop, inbox_item
-from thidua.service.stream_reader import new_broker, new_client
 from thidua.signing import EMPTY_HASH, Algorithm, SigningKey, parse_jws, sign
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
+from thidua_server.redis_log.entry_index import EntryIndex
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.loop import DecisionLoop, inbox_item
+from thidua_server.service.stream_reader import new_broker, new_client
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Sequence

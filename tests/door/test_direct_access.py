@@ -28,10 +28,10 @@ from tests.door.direct import (
     wait_until_recorded,
 )
 from tests.door.stack import NAMES, REAL, DoorStack, running_service, running_stack
-from thidua.log.redis_log import RedisLog
 from thidua.refusals import Code
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
+from thidua_server.redis_log.redis_log import RedisLog
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

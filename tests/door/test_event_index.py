@@ -15,12 +15,12 @@ from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from tests.door.stack import AUTHORITY, NAMES, DoorStack
 from thidua.client.receipts import hash_in
 from thidua.log import read_entry
-from thidua.log.entry_index import EntryIndex
-from thidua.log.redis_log import RedisLog
-from thidua.service.indexing import complete
-from thidua.service.stream_reader import new_client
 from thidua.signing import parse_jws
 from thidua.testing.waiting import PATIENCE, until
+from thidua_server.redis_log.entry_index import EntryIndex
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.indexing import complete
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

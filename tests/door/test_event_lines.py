@@ -8,7 +8,7 @@ from structlog.testing import capture_logs
 
 from tests.door.stack import AUTHORITY, REAL, UNIT_REGISTERED, payload_of, running_stack
 from thidua.contracts.secret_ballots import SecretVoteCast
-from thidua.service.event_lines import EventLines
+from thidua_server.service.event_lines import EventLines
 
 
 @pytest.fixture

@@ -13,12 +13,12 @@ from tests.audit.signed_log import ORIGIN, signed_log
 from tests.support.sentinels import replicated_redis
 from thidua.client.receipts import hash_in
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.log.replication import NotReplicatedError, ReplicatedRedis
 from thidua.refusals import Code
-from thidua.service.stream_reader import new_client
 from thidua.testing.servers import own_redis, redis_binary
 from thidua.testing.waiting import until
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.redis_log.replication import NotReplicatedError, ReplicatedRedis
+from thidua_server.service.stream_reader import new_client
 
 NAMES = Names()
 

@@ -15,9 +15,9 @@ import uvicorn
 from tests.door.stack import AUTHORITY, REAL, WAIT, DoorStack, running_stack
 from thidua.refusals import Code
 from thidua.refusals import problem as known_problem
-from thidua.service.embedded_redis import LOOPBACK, free_port
-from thidua.service.http_heads import HeadsInTime
 from thidua.testing.waiting import PATIENCE, until
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.http_heads import HeadsInTime
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

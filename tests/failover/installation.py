@@ -38,8 +38,8 @@ from tests.support.clock import real_now
 from tests.support.s3_server import S3Server
 from thidua.clock import to_ms
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

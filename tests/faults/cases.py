@@ -30,7 +30,7 @@ from tests.faults.running import (
     readiness,
     under,
 )
-from thidua.service.http_server import STOP_SECONDS
+from thidua_server.service.http_server import STOP_SECONDS
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -22,8 +22,8 @@ from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.client.door_client import DoorClient, DoorUnreachableError
 from thidua.refusals import Code
-from thidua.service.embedded_redis import NotStartedError
 from thidua.signing import parse_jws
+from thidua_server.service.embedded_redis import NotStartedError
 
 if TYPE_CHECKING:
     import random

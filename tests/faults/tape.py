@@ -19,8 +19,8 @@ from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import ChainHead
-from thidua.service.embedded_redis import RedisServer
 from thidua.signing import EMPTY_HASH
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

@@ -13,7 +13,7 @@ from cryptography import x509
 
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from tests.support.loopback import listening
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 ROOTS = issued(AUTHORITY).decode()
 SECRET = "whsec_" + "c2VjcmV0" * 5

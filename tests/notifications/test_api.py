@@ -20,8 +20,8 @@ from tests.support.clock import real_now, unix_time
 from thidua.client.evidence import RequestStatement, say
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.service.optional_settings import create_without_invalid_features
 from thidua.signing import Algorithm, SigningKey
+from thidua_server.service.optional_settings import create_without_invalid_features
 
 ORIGIN = "sandbox/test/p0"
 KEY = SigningKey.generate(Algorithm.EDDSA)

@@ -23,8 +23,8 @@ from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, we
 from tests.reporting.year import UNITS
 from tests.support.paths import SEED
 from thidua.log import Names
-from thidua.service.embedded_redis import RedisServer
 from thidua.testing.waiting import wait_until
+from thidua_server.service.embedded_redis import RedisServer
 
 pytestmark = pytest.mark.system
 

@@ -24,9 +24,9 @@ from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server
 from tests.reporting.entries import MINISTRY
 from thidua.contracts import units as u
 from thidua.errors import SettingsError
-from thidua.service.embedded_redis import free_port
 from thidua.testing.story import local
 from thidua.testing.waiting import wait_until
+from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.real_clock
 

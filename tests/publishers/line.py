@@ -11,8 +11,8 @@ from collections import Counter
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Final
 
-from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.testing.waiting import PATIENCE
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

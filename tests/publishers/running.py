@@ -11,7 +11,7 @@ from services.tools.runtime.processes import System
 from tests.faults.running import becomes_ready
 from tests.support.clock import real_now
 from thidua.clock import to_ms
-from thidua.service.embedded_redis import RedisServer
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -39,11 +39,11 @@ from thidua.audit import download
 from thidua.cli import app, evidence, join
 from thidua.client.key_request import KeyRequest
 from thidua.client.uploads import EvidenceClient
-from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
 from thidua.tlog import prints
 from thidua.tlog.key_fingerprint import key_fingerprint
+from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.system
 

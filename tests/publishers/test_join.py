@@ -22,9 +22,9 @@ from thidua.client.identity import find_identity
 from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import KeyRegisteredV2
-from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
+from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.system
 

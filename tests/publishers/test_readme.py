@@ -19,7 +19,7 @@ from tests.publishers.running import running_log
 from tests.support.paths import PUBLISHING_PAGE, SEED
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.deciding.log_index import recorded_event
-from thidua.service.embedded_redis import free_port
+from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

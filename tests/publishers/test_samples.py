@@ -14,7 +14,7 @@ import pytest
 
 from tests.publishers.gateway import FAULTS, faulty_gateway
 from tests.publishers.samples import ROOT, SAMPLES, Sample, appointed
-from thidua.service.embedded_redis import free_port
+from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from tests.publishers.samples import Running

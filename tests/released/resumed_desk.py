@@ -5,7 +5,7 @@ from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.support.played import ResumedDoor
 from thidua.audit.verified_archive import hold
 from thidua.audit.verifying import policy_in
-from thidua.service.embedded_redis import free_port
+from thidua_server.service.embedded_redis import free_port
 
 
 class ResumedDesk(OpenDesk):

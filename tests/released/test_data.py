@@ -32,7 +32,6 @@ from thidua.contracts import SERVICES
 from thidua.custody.trustee import TrusteeDesk
 from thidua.custody.voter import VoterDesk
 from thidua.deciding.judge_versions import CHANGES, NEWEST
-from thidua.service.embedded_redis import RedisServer
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.testing.servers import own_redis, redis_binary
 from thidua.testing.waiting import wait_until
@@ -40,6 +39,7 @@ from thidua.tlog.policy import read_policy
 from thidua.voting.election import read_election
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.tally import tally_in
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

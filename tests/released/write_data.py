@@ -47,7 +47,6 @@ from tests.shared.custody.story import GROUP, closed
 from tests.shared.voting.making import chance
 from tests.support.paths import SEED
 from tests.tools.backup.houses import at_rest, create_installation
-from thidua import browser
 from thidua.cli.app import app as commands
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.outbox import Outbox
@@ -57,6 +56,7 @@ from thidua.custody.recount import recount
 from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.tlog.policy import write_policy
+from thidua_server import browser
 
 if TYPE_CHECKING:
     from datetime import datetime

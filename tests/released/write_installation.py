@@ -14,8 +14,8 @@ from services.notifications.outbox import enqueue
 from services.notifications.store import Store
 from tests.support.clock import real_now
 from tests.tools.serve.running import IDENTITY, Served, succeeded
-from thidua.service.bucket import Bucket, BucketAddress
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.bucket import Bucket, BucketAddress
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -8,7 +8,7 @@ from services.reporting.database import open_engine
 from services.reporting.database_url import parse_database_url
 from services.tools.operations.stores.store_address import postgres_address
 from services.tools.vault.store import Vault
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from services.reporting.stages import cycle_stages
 from thidua.contracts.base import Deadline
 from thidua.contracts.organisation import Organisation, Period
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding.award_progress import AwardFacts, award_progress
+from thidua_server.rules.award_progress import AwardFacts, award_progress
 
 CYCLE = "BO/CUM/2020"
 RX = "2020-03-01T01:00:00.000Z"

@@ -28,9 +28,9 @@ from thidua.contracts.base import Share
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Deadlines, TieRule
 from thidua.deciding import Recorded, Refused
-from thidua.deciding.awards import reward_amount
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.testing.story import local
+from thidua_server.rules.awards import reward_amount
+from thidua_server.rules.opaque_state import OpaqueState
 
 MET, FILE = "2020-11-21 12:00", "a" * 64
 SALARY = u.BaseSalarySet(amount=1_000_000, valid_from=date(2020, 1, 1), basis="NĐ 38")

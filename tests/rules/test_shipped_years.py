@@ -10,7 +10,7 @@ from typing import Final
 
 import pytest
 
-from thidua.law.in_force import templates
+from thidua_server.law.in_force import templates
 
 THIDUA: Final = (sys.executable, "-c", "from thidua.cli.app import main; main()")
 KINDS: Final = sorted(templates()) if "THIDUA_RULES" in os.environ else ["khoi-xa"]

@@ -23,8 +23,8 @@ from thidua.deciding.log_index import ChainHead, id_key
 from thidua.log import AppendRequest, FirstEntries, read_entry, write_recorded
 from thidua.log.memory import MemoryLog
 from thidua.refusals import Code
-from thidua.service.loop import DecisionLoop
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
+from thidua_server.service.loop import DecisionLoop
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

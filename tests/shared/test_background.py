@@ -8,16 +8,16 @@ import pytest
 import structlog
 from structlog.testing import capture_logs
 
-from thidua.service import logs
-from thidua.service.background import (
+from thidua.testing.waiting import until
+from thidua_server.service import logs
+from thidua_server.service.background import (
     ACTIVE_SECONDS,
     FAILING_SECONDS,
     PATIENCE_SECONDS,
     RETRY_SECONDS,
     BackgroundTask,
 )
-from thidua.service.metrics import Figures
-from thidua.testing.waiting import until
+from thidua_server.service.metrics import Figures
 
 CRASH = ValueError("redis://caretaker:hunter2@redis")
 FULL = OSError(errno.ENOSPC, "No space left on device")

@@ -10,15 +10,15 @@ from faststream.redis import RedisBroker, StreamSub, TestRedisBroker
 from tests.support.in_memory_streams import broker_with_entries, log_entry
 from thidua.deciding.batch import InboxItem
 from thidua.errors import GateClosedError
-from thidua.service.decoders import (
+from thidua.testing.waiting import until
+from thidua_server.service.decoders import (
     InboxBatch,
     decode_inbox,
     decode_last_position,
     decode_log_entries,
 )
-from thidua.service.in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
-from thidua.service.stream_reader import Follower, new_broker, new_client
-from thidua.testing.waiting import until
+from thidua_server.service.in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter
+from thidua_server.service.stream_reader import Follower, new_broker, new_client
 
 STREAM = "{p0}:stream"
 NOT_UTF_8 = b"\xff\xfe\x00"

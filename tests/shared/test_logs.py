@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import structlog
 
-from thidua.service.logs import correlated, in_trace, logger, set_up
+from thidua_server.service.logs import correlated, in_trace, logger, set_up
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,11 +16,11 @@ from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.operations.health.assessment import HealthSnapshot, assess_health
 from services.tools.operations.status import parse_metrics
 from thidua.errors import SettingsError
-from thidua.service.embedded_redis import LOOPBACK, free_port
-from thidua.service.metrics import Figures
-from thidua.service.optional_settings import FEATURES, create_without_invalid_features
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import wait_until
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.metrics import Figures
+from thidua_server.service.optional_settings import FEATURES, create_without_invalid_features
 
 CLASSES = (ReportingSettings, DoorSettings, AlertSettings, BackupScheduleSettings)
 

@@ -8,9 +8,9 @@ from itertools import count
 from typing import TYPE_CHECKING
 
 from thidua.log.memory import MemoryLog
-from thidua.service.progress import TELL_EVERY, ProgressReporter
-from thidua.service.tasks import ended
 from thidua.testing.waiting import until
+from thidua_server.service.progress import TELL_EVERY, ProgressReporter
+from thidua_server.service.tasks import ended
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable, Mapping

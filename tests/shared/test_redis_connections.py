@@ -7,8 +7,8 @@ import uvloop
 from redis.asyncio import Redis
 from redis.exceptions import ConnectionError as RedisConnectionError
 
-from thidua.service.embedded_redis import LOOPBACK
-from thidua.service.stream_reader import new_client
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.stream_reader import new_client
 
 
 async def ping_a_dying_server(listener):

@@ -9,13 +9,13 @@ from redis.exceptions import ConnectionError as RedisConnectionError
 
 from tests.support.sentinels import SENTINEL_PASSWORD, replicated_redis
 from thidua.log import Admission, Admitted, Names
-from thidua.log.redis_log import RedisLog
-from thidua.log.replication import NotReplicatedError
-from thidua.service.sentinel import SentinelUrl, SentinelUrlError, is_sentinel_url
-from thidua.service.sentinel_client import PrimaryReport, newest_primary
-from thidua.service.store_faults import StoreFault, StoreRefusedError
-from thidua.service.stream_reader import Follower, new_broker, new_client, wait_for_redis
 from thidua.testing.waiting import until
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.redis_log.replication import NotReplicatedError
+from thidua_server.service.sentinel import SentinelUrl, SentinelUrlError, is_sentinel_url
+from thidua_server.service.sentinel_client import PrimaryReport, newest_primary
+from thidua_server.service.store_faults import StoreFault, StoreRefusedError
+from thidua_server.service.stream_reader import Follower, new_broker, new_client, wait_for_redis
 
 
 def test_a_url_gives_the_primary_and_the_sentinels_their_own_credentials():

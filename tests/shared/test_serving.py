@@ -11,12 +11,12 @@ from services.units.domain import JUDGE
 from thidua.deciding.batch import Signer
 from thidua.log import Admission, Admitted, Names
 from thidua.log.memory import MemoryLog
-from thidua.log.redis_log import RedisLog
-from thidua.service.app import StreamHandlers
-from thidua.service.decoders import InboxBatch
-from thidua.service.loop import DecisionLoop
-from thidua.service.stream_reader import new_client
 from thidua.signing import Algorithm, SigningKey
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.app import StreamHandlers
+from thidua_server.service.decoders import InboxBatch
+from thidua_server.service.loop import DecisionLoop
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from thidua.log import AppendAnswer, AppendRequest

@@ -8,7 +8,7 @@ import pytest
 from pydantic import ValidationError
 
 from thidua.errors import SettingsError
-from thidua.service.settings import Settings
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from pathlib import Path

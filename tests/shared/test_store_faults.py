@@ -10,11 +10,11 @@ import pytest
 import redis
 
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.embedded_redis import LOOPBACK, free_port
-from thidua.service.store_faults import StoreFault, StoreRefusedError, fault_of
-from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.testing.servers import own_redis
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
+from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

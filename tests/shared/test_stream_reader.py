@@ -13,16 +13,16 @@ import pytest
 import structlog
 
 from thidua.errors import GateClosedError, LogShrunkError
-from thidua.service import stream_reader
-from thidua.service.embedded_redis import LOOPBACK
-from thidua.service.stream_reader import SEVERAL, Follower, new_broker, new_client
 from thidua.testing.servers import own_redis
 from thidua.testing.waiting import until
+from thidua_server.service import stream_reader
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.stream_reader import SEVERAL, Follower, new_broker, new_client
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
-    from thidua.service.stream_reader import RawEntry
+    from thidua_server.service.stream_reader import RawEntry
 
 STREAM = "{p0}:log"
 

@@ -2,8 +2,8 @@ from __future__ import annotations
 
 import asyncio
 
-from thidua.service.stream_reader import new_client
-from thidua.service.tasks import ended
+from thidua_server.service.stream_reader import new_client
+from thidua_server.service.tasks import ended
 
 TURNS = range(16)
 

@@ -25,11 +25,11 @@ from tests.shared.counting_service import (
 from thidua.clock import to_ms
 from thidua.contracts.units import CycleClosed
 from thidua.log.memory import MemoryLog
-from thidua.service import tracing as tracing_module
-from thidua.service.embedded_redis import LOOPBACK, free_port
-from thidua.service.settings import Settings
-from thidua.service.tracing import ConsumerSpans, Tracing, stop, traced, traceparent
 from thidua.signing import parse_jws
+from thidua_server.service import tracing as tracing_module
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.settings import Settings
+from thidua_server.service.tracing import ConsumerSpans, Tracing, stop, traced, traceparent
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -258,7 +258,7 @@ async def test_failed_processing_of_entries_leaves_no_span(kept: Kept) -> None:
 def test_without_a_collector_no_exporter_is_loaded() -> None:
     program = (
         "import sys, services.door.app, services.units.app, services.combined; "
-        "from thidua.service.settings import Settings; from thidua.service.tracing import Tracing; "
+        "from thidua_server.service.settings import Settings; from thidua_server.service.tracing import Tracing; "
         "assert Tracing.of(Settings(origin='so.example.vn/p0'), 'door') is None; "
         "sys.exit(any(name.startswith('opentelemetry.exporter') for name in sys.modules))"
     )

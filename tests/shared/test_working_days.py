@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from thidua.deciding.working_days import (
+from thidua_server.rules.working_days import (
     add_working_days,
     is_working_day,
 )

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from thidua.service.bucket import Bucket, BucketAddress
-from thidua.service.embedded_redis import free_port
+from thidua_server.service.bucket import Bucket, BucketAddress
+from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,8 +16,8 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from botocore.session import Session
 
-from thidua.service.embedded_redis import LOOPBACK, START_SECONDS, NotStartedError, free_port
 from thidua.testing.servers import ServerMissingError
+from thidua_server.service.embedded_redis import LOOPBACK, START_SECONDS, NotStartedError, free_port
 
 BUCKET = "thidua"
 ACCESS_KEY = "tests"

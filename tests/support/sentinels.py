@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 import redis
 
-from thidua.service.embedded_redis import LOOPBACK, RedisServer, free_port
 from thidua.testing.waiting import wait_until
+from thidua_server.service.embedded_redis import LOOPBACK, RedisServer, free_port
 
 SENTINEL_PASSWORD = "s+cret"
 

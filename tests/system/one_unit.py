@@ -12,8 +12,8 @@ from services.tools.runtime.processes import System
 from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import to_ms
-from thidua.service.embedded_redis import RedisServer
 from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

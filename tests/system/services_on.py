@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from services.tools.operations.founding.new_log import write_genesis_entries
 from services.tools.runtime.processes import System
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
-from thidua.service.embedded_redis import RedisServer
+from thidua_server.service.embedded_redis import RedisServer
 
 
 @contextmanager

@@ -22,9 +22,9 @@ from tests.portal.support.open_desk import OpenDesk
 from tests.support.empty_read_models import start_projector
 from thidua.client.type_names import full_type
 from thidua.log import Names
-from thidua.service.stream_reader import new_client
 from thidua.testing.servers import own_redis
 from thidua.testing.waiting import wait_until
+from thidua_server.service.stream_reader import new_client
 
 pytestmark = [pytest.mark.system, pytest.mark.redis]
 

@@ -22,8 +22,8 @@ from tests.faults.tape import initialise_log, system
 from tests.support.paths import THREE
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.log import Names
-from thidua.service.http_server import LAST_SECONDS, NOT_IN_TIME, STOP_SECONDS
 from thidua.testing.waiting import PATIENCE, wait_until
+from thidua_server.service.http_server import LAST_SECONDS, NOT_IN_TIME, STOP_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -38,8 +38,8 @@ import asyncio
 from contextlib import asynccontextmanager
 import uvicorn
 from fastapi import FastAPI
-from thidua.service.http_server import Server
-from thidua.service.logs import set_up
+from thidua_server.service.http_server import Server
+from thidua_server.service.logs import set_up
 
 @asynccontextmanager
 async def lifespan(app):
@@ -59,8 +59,8 @@ import asyncio
 import uvicorn
 from faststream.asgi import AsgiFastStream
 from faststream.redis import RedisBroker
-from thidua.service.http_server import Server
-from thidua.service.logs import set_up
+from thidua_server.service.http_server import Server
+from thidua_server.service.logs import set_up
 
 listening = asyncio.Event()
 

@@ -13,9 +13,9 @@ from services.tools.runtime.processes import System
 from tests.support.clock import real_now, this_year
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
-from thidua.service.embedded_redis import RedisServer
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.testing.waiting import judged, wait_until
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

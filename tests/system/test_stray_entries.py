@@ -17,8 +17,8 @@ from tests.docs.markdown_pages import ROOT, text
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names
-from thidua.service.commit_point import CommitPoint
 from thidua.testing.waiting import judged, wait_until
+from thidua_server.service.commit_point import CommitPoint
 
 pytestmark = pytest.mark.system
 

@@ -18,9 +18,9 @@ from tests.support.paths import THREE
 from tests.system.collector import Collector, Span, a_collector
 from thidua.client.door_client import DoorClient
 from thidua.log import Names
-from thidua.service.embedded_redis import RedisServer
-from thidua.service.stream_reader import new_client
 from thidua.signing import parse_jws
+from thidua_server.service.embedded_redis import RedisServer
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,8 +7,8 @@ import httpx
 
 from services.tools.runtime import connection_pool
 from services.tools.runtime.connection_pool import ConnectionStack
-from thidua.service.embedded_redis import LOOPBACK
 from thidua.testing.waiting import until
+from thidua_server.service.embedded_redis import LOOPBACK
 
 
 @asynccontextmanager

@@ -13,8 +13,8 @@ from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.testing.story import Story, told_once
+from thidua_server.rules.opaque_state import OpaqueState
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

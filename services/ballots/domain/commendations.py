@@ -33,12 +33,12 @@ from thidua.contracts import Event, Role
 from thidua.contracts import commendations as c
 from thidua.contracts.rulebook import Holder, Title
 from thidua.deciding import Judgement, Recorded, Refused
-from thidua.deciding.awards import title_for_recipient
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.rule_versions import COMMENDATION_KEEPS_TRUE_DATE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.awards import title_for_recipient
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

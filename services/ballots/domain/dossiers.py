@@ -18,14 +18,14 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.awards import late_dossier_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
 from thidua.deciding.rule_versions import WORKING_DAYS_NEED_CALENDAR_SINCE
-from thidua.deciding.working_days import add_working_days, unpublished_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.awards import late_dossier_refusal
+from thidua_server.rules.working_days import add_working_days, unpublished_year
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

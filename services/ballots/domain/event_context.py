@@ -17,7 +17,6 @@ from thidua.contracts.organisation import Organisation
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.rulebook import Holder, TitleV3
 from thidua.deciding import Refused, View, stale_fault, state_fault
-from thidua.deciding.awards import is_answered, needs_council, uses_quota
 from thidua.deciding.dated_officers import with_promotions
 from thidua.deciding.frozen import replace
 from thidua.deciding.officers import former_officers
@@ -45,6 +44,7 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.awards import is_answered, needs_council, uses_quota
 
 if TYPE_CHECKING:
     from services.ballots.domain.conference.meeting import Conference

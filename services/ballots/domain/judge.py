@@ -44,21 +44,21 @@ from thidua.deciding import (
     role_required,
     with_officer_names,
 )
-from thidua.deciding.corrections import (
-    check_correction_allowed,
-    check_publisher_may_withdraw,
-)
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import NOTHING, Offer, hypothetical_event
-from thidua.deciding.publisher_checks import check_cycle_open, check_own_unit, check_publisher
-from thidua.deciding.recording import with_on_behalf_recording
 from thidua.deciding.registry import Registry, heirs, roles_held
 from thidua.deciding.rule_versions import (
     FORMER_MEMBER_OR_SUCCESSOR_SENDS_DOSSIER_SINCE,
     LATER_SUSPENSIONS_DISREGARDED_SINCE,
 )
-from thidua.deciding.topic import actions_of_topics
+from thidua_server.rules.corrections import (
+    check_correction_allowed,
+    check_publisher_may_withdraw,
+)
+from thidua_server.rules.publisher_checks import check_cycle_open, check_own_unit, check_publisher
+from thidua_server.rules.recording import with_on_behalf_recording
+from thidua_server.rules.topic import actions_of_topics
 
 _ALLOWED_AFTER_CLOSE: Final = (
     b.AwardDecidedV2,

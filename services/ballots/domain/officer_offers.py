@@ -8,13 +8,13 @@ from services.ballots.domain.conference.standing import seats_of
 from services.ballots.domain.event_context import DECISION_FIELDS
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.seats import OFFICES, seats_on
+from thidua_server.rules.seats import OFFICES, seats_on
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.ballots.domain.event_context import EventContext
-    from thidua.deciding.seats import Seat
+    from thidua_server.rules.seats import Seat
 
 
 def authority_actions(context: EventContext) -> Iterator[Offer]:

@@ -27,7 +27,6 @@ from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.dated_officers import with_promotions
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
@@ -42,10 +41,11 @@ from thidua.deciding.rule_versions import (
     TERM_ENDS_AFTER_NAMING_SINCE,
     VACATED_OFFICE_REFILLED_SINCE,
 )
-from thidua.deciding.seats import OFFICES, Term, terms_by_seat
 from thidua.deciding.steps import Steps
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.corrections import unknown_item_refusal
+from thidua_server.rules.seats import OFFICES, Term, terms_by_seat
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

@@ -13,7 +13,7 @@ from services.ballots.page.queries import find_progress, find_running_ballots, f
 from services.ballots.page.site import page_routes, respond_without_loading_state
 from thidua.clock import WallClock
 from thidua.deciding.log_index import datetime_from_ms
-from thidua.service.app import ServiceSettings
+from thidua_server.service.app import ServiceSettings
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
     from services.ballots.page.site import ResponseRunner
     from thidua.deciding.log_index import ServiceState
-    from thidua.service.loop import DecisionLoop
+    from thidua_server.service.loop import DecisionLoop
 
 
 class BallotsSettings(ServiceSettings, AccessSettings):

@@ -15,8 +15,8 @@ from urllib.parse import parse_qs
 
 from faststream.asgi import AsgiResponse
 
-from thidua import browser
 from thidua.refusals import Code, problem
+from thidua_server import browser
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -9,10 +9,10 @@ from services.door.statements import verify_signed_request
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, name_fault
 from thidua.clock import WallClock, from_ms, local_day
 from thidua.contracts.units import EvidenceDeleted
-from thidua.deciding.file_access import is_member_for_files
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.file_access import is_member_for_files
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

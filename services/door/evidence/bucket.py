@@ -14,12 +14,12 @@ from services.door.evidence.store import (
     translate_disk_full,
     verified_chunks,
 )
-from thidua.service.bucket import Bucket, BucketUnavailableError
+from thidua_server.service.bucket import Bucket, BucketUnavailableError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from thidua.service.bucket import BucketAddress
+    from thidua_server.service.bucket import BucketAddress
 
 READ_SECONDS: Final = 15
 """A server may take this long to acknowledge a large file."""

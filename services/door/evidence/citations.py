@@ -6,9 +6,9 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts.citations import cited_files_by_owner
-from thidua.deciding.file_access import citation_reaches
 from thidua.deciding.log_index import recorded_event
 from thidua.signing import payload_of
+from thidua_server.rules.file_access import citation_reaches
 
 if TYPE_CHECKING:
     from services.door.evidence.store import FileUsageRecord

@@ -5,15 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.door.evidence.store import SPOOL_FOLDER, StoreUnavailableError, copy_upload
-from thidua.service.bucket import BucketUnavailableError
-from thidua.service.commit_point import CommitPointError
+from thidua_server.service.bucket import BucketUnavailableError
+from thidua_server.service.commit_point import CommitPointError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
     from services.door.evidence.store import EvidenceStore, FileUsageRecord, FolderStore
-    from thidua.service.commit_point import CommitPoint
+    from thidua_server.service.commit_point import CommitPoint
 
 
 class MigratingStore:

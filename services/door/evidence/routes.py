@@ -33,7 +33,7 @@ from services.door.evidence.uploads import UploadHandler
 from services.door.responses import busy_error, error_response
 from thidua.clock import WallClock
 from thidua.refusals import Code
-from thidua.service.background import BackgroundTask
+from thidua_server.service.background import BackgroundTask
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine

@@ -13,10 +13,10 @@ from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStor
 from thidua.errors import MalformedError, SettingsError
 from thidua.file_types import DEFAULT_TYPES, EXTENSIONS
 from thidua.language import message_of
-from thidua.service.bucket import BucketAddress
-from thidua.service.commit_point import CommitPoint
-from thidua.service.settings import Settings
 from thidua.signing import SigningKey
+from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.settings import Settings
 
 COMMIT_POINT_FOLDER: Final = "evidence"
 

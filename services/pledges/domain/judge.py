@@ -30,18 +30,18 @@ from thidua.deciding import (
     check_required_role,
     with_officer_names,
 )
-from thidua.deciding.corrections import (
+from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.late_deliveries import unless_overtaken
+from thidua.deciding.offers import Offer
+from thidua.deciding.registry import acting_chair, roles_held
+from thidua_server.rules.corrections import (
     check_correction_allowed,
     check_publisher_may_withdraw,
     unknown_item_refusal,
 )
-from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.late_deliveries import unless_overtaken
-from thidua.deciding.offers import Offer
-from thidua.deciding.publisher_checks import check_cycle_open, check_own_unit, check_publisher
-from thidua.deciding.recording import with_on_behalf_recording
-from thidua.deciding.registry import acting_chair, roles_held
-from thidua.deciding.topic import actions_of_topics
+from thidua_server.rules.publisher_checks import check_cycle_open, check_own_unit, check_publisher
+from thidua_server.rules.recording import with_on_behalf_recording
+from thidua_server.rules.topic import actions_of_topics
 
 
 def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:

@@ -18,12 +18,12 @@ from services.pledges.domain.topic import Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
-from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.corrections import unknown_item_refusal
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle

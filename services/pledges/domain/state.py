@@ -16,7 +16,7 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
-from thidua.deciding.topic import followers_by_event, topics_by_event
+from thidua_server.rules.topic import followers_by_event, topics_by_event
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, TypeAlias
 
-from thidua.deciding import topic
-from thidua.deciding.topic import DataT
+from thidua_server.rules import topic
+from thidua_server.rules.topic import DataT
 
 if TYPE_CHECKING:
     from services.pledges.domain.context import Context

@@ -15,7 +15,7 @@ from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.year.board import last_valid_day
 from thidua.clock import local_day, parse_instant
-from thidua.deciding.award_progress import OwedStep
+from thidua_server.rules.award_progress import OwedStep
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.rulebook import WorkingDays
-    from thidua.deciding.award_progress import DossierFacts, WorkingCalendar, YearProgress
+    from thidua_server.rules.award_progress import DossierFacts, WorkingCalendar, YearProgress
 
 
 @dataclass(frozen=True, slots=True)

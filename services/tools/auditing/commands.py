@@ -63,9 +63,9 @@ from thidua.clock import WallClock
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import RejectError, ThiduaError
 from thidua.language import both, concat
-from thidua.service.stream_reader import new_client
 from thidua.tlog.faults import ArchiveFaultError, _FileNotServedError
 from thidua.tlog.prints import compare as compare_prints
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

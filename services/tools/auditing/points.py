@@ -10,12 +10,12 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding.exemption_text import describe_exemption
-from thidua.deciding.joining import exempting_days
-from thidua.deciding.points import Reporting, Score, computed_points, points_of, scores_in_force
 from thidua.deciding.registry import Frame, regulation_in_force
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
 from thidua.language import Bilingual
+from thidua_server.rules.exemption_text import describe_exemption
+from thidua_server.rules.joining import exempting_days
+from thidua_server.rules.points import Reporting, Score, computed_points, points_of, scores_in_force
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -15,9 +15,9 @@ from services.tools.auditing.points import (
     sum_adjustments,
 )
 from thidua.contracts import units as u
-from thidua.deciding.points import sum_for_unit, sum_points_by_group
 from thidua.language import Bilingual
 from thidua.words.codes import WORDS
+from thidua_server.rules.points import sum_for_unit, sum_points_by_group
 
 if TYPE_CHECKING:
     from collections.abc import Collection

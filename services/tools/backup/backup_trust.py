@@ -28,9 +28,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from thidua.service.commit_point import CommitPoint
     from thidua.tlog.notes import NoteKey
     from thidua.tlog.policy import Policy
+    from thidua_server.service.commit_point import CommitPoint
 
 _WITHOUT_KEYS: Final = both(
     "Nếu đã mất hết khóa, hãy khôi phục bản sao lưu bằng restore --fingerprint và mã nhận dạng sổ trong biên bản mới nhất.",

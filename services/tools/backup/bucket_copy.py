@@ -37,8 +37,8 @@ from services.tools.backup.rotation import KEPT_EXTRAS, ExtraSummary
 from services.tools.operations.suggestions import operator_command
 from thidua.errors import RejectError, RetryError
 from thidua.language import both, concat
-from thidua.service.bucket import Bucket, BucketRefusedError, BucketUnavailableError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua_server.service.bucket import Bucket, BucketRefusedError, BucketUnavailableError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
 
     from services.tools.backup.manifest import Manifest, ManifestFile
     from services.tools.backup.retention import BackupName
-    from thidua.service.bucket import BucketAddress
+    from thidua_server.service.bucket import BucketAddress
 
 READ_SECONDS: Final = 120
 RECHECK_DAYS: Final = 7

@@ -57,9 +57,9 @@ from thidua.clock import WallClock
 from thidua.errors import RejectError
 from thidua.language import both, concat, join, labelled
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.tlog.log_keys import LOG_KEYS
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator

@@ -42,9 +42,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from thidua.log.redis_log import RedisLog
-    from thidua.service.bucket import BucketAddress
-    from thidua.service.commit_point import CommitPoint
+    from thidua_server.redis_log.redis_log import RedisLog
+    from thidua_server.service.bucket import BucketAddress
+    from thidua_server.service.commit_point import CommitPoint
 
 app = typer.Typer(
     name="commit-point",

@@ -24,9 +24,9 @@ if TYPE_CHECKING:
 
     from services.tools.backup.redis_state import RedisSnapshot
     from services.tools.operations.recovery.restore_log import LogToRestore
-    from thidua.service.bucket import BucketAddress
-    from thidua.service.commit_point import CommitPoint
     from thidua.tlog.notes import NoteSigner
+    from thidua_server.service.bucket import BucketAddress
+    from thidua_server.service.commit_point import CommitPoint
 
 _ENTRIES_PER_WRITE: Final = 4 * WIDTH
 

@@ -76,9 +76,9 @@ if TYPE_CHECKING:
     from services.access.mode import Mode
     from services.door.evidence.bucket import BucketStore
     from services.tools.backup.replayed import Replayed
-    from thidua.log.redis_log import RedisLog
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.policy import Policy
+    from thidua_server.redis_log.redis_log import RedisLog
 
 SUBSCRIPTIONS: Final = "notifications/subscriptions.json"
 CONFIGURATION: Final = "configuration"

@@ -31,10 +31,10 @@ from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError
 from thidua.language import both, concat, labelled
 from thidua.log import Names, read_entry
-from thidua.log.redis_log import RedisLog
-from thidua.service.commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
-from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.tlog.log_keys import LOG_KEYS
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
+from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

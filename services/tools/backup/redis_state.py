@@ -24,12 +24,12 @@ from services.tools.backup.manifest import InvalidBackupError
 from thidua.contracts import SERVICES
 from thidua.errors import LogCorruptError
 from thidua.log.names import parse_stream_id
-from thidua.log.stray_entries import is_stray
+from thidua_server.redis_log.stray_entries import is_stray
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 FILE: Final = "redis.json"
 Id = Annotated[str, Field(pattern=r"^[0-9]{1,20}-[0-9]{1,20}$")]

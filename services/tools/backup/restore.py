@@ -123,11 +123,11 @@ from thidua.cli.progress import progress_bar
 from thidua.clock import WallClock
 from thidua.language import both, concat, labelled
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
 from thidua.ownership import copy_owner
-from thidua.service.commit_point import Batch, CommitPoint, CommitPointError
-from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.tlog.tiles import TileFolder
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
+from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.tools.operations.recovery.restore_log import LogToRestore
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 
 PUBLIC_FILE_MODE: Final = 0o644

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.tools.backup.commands import BackupSettings
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 _PAGE: Final = 1000
 

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from services.tools.backup.commands import BackupSettings
     from services.tools.operations.suggestions import Installation
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 MARK: Final = "unfinished-restore.json"
 RECOVERY_MARK: Final = "unfinished-recovery.json"

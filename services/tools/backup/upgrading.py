@@ -46,7 +46,7 @@ from thidua.contracts import SERVICES
 from thidua.errors import RejectError, StopError
 from thidua.language import both, concat, labelled
 from thidua.release import development_warning
-from thidua.service.stream_reader import new_client, wait_for_redis
+from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -27,9 +27,9 @@ from services.tools.operations.keys.retired_secrets import RetiredSecrets
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua.clock import WallClock
 from thidua.language import Language
-from thidua.service.background import BackgroundTask
-from thidua.service.health_routes import tell_health
-from thidua.service.metrics import Figures
+from thidua_server.service.background import BackgroundTask
+from thidua_server.service.health_routes import tell_health
+from thidua_server.service.metrics import Figures
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

@@ -12,8 +12,8 @@ from services.tools.backup.retention import Retention
 from services.tools.operations.health.reaching import QUICK_SECONDS, real_path
 from thidua.errors import SettingsError
 from thidua.language import both, concat
-from thidua.service.bucket import BucketAddress
-from thidua.service.settings import Settings
+from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.settings import Settings
 
 BUCKET_URL: Final = "THIDUA_BACKUP_BUCKET_URL"
 _Count = Annotated[int, Field(ge=0, le=1000)]

@@ -63,10 +63,10 @@ from thidua.atomic_files import sync_folders
 from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
+from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
-from thidua.service.bucket import BucketUnavailableError
-from thidua.service.garbage_collection import collect_seldom
 from thidua.tlog.log_keys import LOG_KEYS
+from thidua_server.service.bucket import BucketUnavailableError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -14,11 +14,11 @@ from services.tools.backup.history import History
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
 from thidua.log import Names, read_entry
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
-from thidua.service.whole_log import SealedFolder
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client
+from thidua_server.service.whole_log import SealedFolder
 
 if TYPE_CHECKING:
     from services.tools.caretaker.backup_settings import BackupScheduleSettings

@@ -25,8 +25,8 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
-from thidua.service.settings import Settings
-from thidua.service.store_faults import StoreRefusedError
+from thidua_server.service.settings import Settings
+from thidua_server.service.store_faults import StoreRefusedError
 
 
 @command_help(

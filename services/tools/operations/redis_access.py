@@ -35,7 +35,7 @@ from thidua.errors import RejectError, StopError
 from thidua.language import both, concat
 from thidua.log import Names
 from thidua.log.names import parse_stream_id
-from thidua.service.sentinel_client import PrimaryPool
+from thidua_server.service.sentinel_client import PrimaryPool
 
 PAGE: Final = 1000
 LAST_ID: Final = b"18446744073709551615-18446744073709551615"

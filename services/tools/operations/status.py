@@ -50,7 +50,7 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import chosen_language, echo
 from thidua.clock import LOCAL, WallClock, parse_instant, to_ms
 from thidua.language import Bilingual, Language, Message, both, concat, join, labelled
-from thidua.service.embedded_redis import LOOPBACK
+from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from services.tools.recover.sites import Site
     from services.tools.repair.stores import Stores
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 _PAGE: Final = 1000
 _KEY_FILES: Final = (

@@ -35,8 +35,8 @@ from thidua.cli.answers import note
 from thidua.clock import WallClock
 from thidua.errors import RejectError
 from thidua.language import both, concat
-from thidua.service.bucket import BucketUnavailableError
 from thidua.tlog.merkle import leaf_hash
+from thidua_server.service.bucket import BucketUnavailableError
 
 if TYPE_CHECKING:
     from services.tools.backup.backup_trust import BackupTrust

@@ -27,7 +27,7 @@ from thidua.atomic_files import write_whole
 from thidua.cli.answers import note
 from thidua.cli.terminal import echo, localised
 from thidua.language import Bilingual, both, concat
-from thidua.service.embedded_redis import LOOPBACK
+from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

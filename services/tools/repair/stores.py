@@ -23,9 +23,9 @@ from services.tools.operations.suggestions import Installation
 from thidua.atomic_files import replacing, sync_folders, write_whole
 from thidua.clock import WallClock
 from thidua.errors import ThiduaError
-from thidua.log.redis_log import RedisLog
-from thidua.service.sentinel import is_sentinel_url
 from thidua.tlog.key_fingerprint import read_claimed_policy
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.sentinel import is_sentinel_url
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

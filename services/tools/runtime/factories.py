@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from typing import Final
 
-from thidua.service.garbage_collection import collect_seldom
+from thidua.garbage_collection import collect_seldom
 
 PROCESSES: Final = {
     "door": "services.door.app:create_app",
@@ -36,9 +36,9 @@ _IMPORTED_ON_DEMAND: Final = (
     "pydantic.v1",
     "uvicorn.lifespan.on",
     "uvicorn.loops.uvloop",
-    "thidua.service.sentinel_client",
-    "thidua.service.http_heads",
-    "thidua.service.http_server",
+    "thidua_server.service.sentinel_client",
+    "thidua_server.service.http_heads",
+    "thidua_server.service.http_server",
 )
 """Modules that several processes would otherwise each import while they start."""
 

@@ -17,14 +17,14 @@ from typing import TYPE_CHECKING, Final, Self, TypeAlias, TypeVar
 from services.tools.runtime.forking import FORK_SERVER, SOURCE_ROOT, ForkedProcess
 from thidua.errors import StopError
 from thidua.language import both, concat
-from thidua.service.embedded_redis import (
+from thidua_server.service.embedded_redis import (
     LOOPBACK,
     START_SECONDS,
     NotStartedError,
     RedisServer,
     free_port,
 )
-from thidua.service.exits import describe_exit
+from thidua_server.service.exits import describe_exit
 
 if TYPE_CHECKING:
     from collections.abc import Callable

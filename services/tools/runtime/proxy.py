@@ -25,7 +25,7 @@ from services.routing import process_for_path
 from services.tools.runtime.connection_pool import ConnectionStack
 from thidua.errors import ThiduaError
 from thidua.language import both
-from thidua.service.embedded_redis import LOOPBACK
+from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable, Iterator

@@ -21,8 +21,8 @@ from services.tools.scenarios.progress import Progress
 from thidua.cli.help import command_help
 from thidua.cli.terminal import preferred_language
 from thidua.errors import ThiduaError
+from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
-from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from starlette.types import ASGIApp

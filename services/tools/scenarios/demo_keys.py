@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 from starlette.responses import Response
 
 from services.tools.scenarios.waiting_page import with_waiting_page
-from thidua.browser import MEDIA_TYPE
+from thidua_server.browser import MEDIA_TYPE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -32,7 +32,7 @@ from thidua.client.invitation_link import InvitationLink
 from thidua.contracts.units import KeyRevoked
 from thidua.errors import RejectError
 from thidua.language import both, in_language
-from thidua.service.settings import Settings
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,7 +16,7 @@ from thidua.client.identity import PROJECT_FILE
 from thidua.clock import parse_rfc3339
 from thidua.contracts import taken_by, wire_names
 from thidua.contracts.units import AccessGranted, CycleOpened, ReportSubmittedV3
-from thidua.service.stream_reader import new_client
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from pathlib import Path

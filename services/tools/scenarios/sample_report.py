@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from starlette.responses import JSONResponse, Response
 
-from thidua.browser import MEDIA_TYPE
+from thidua_server.browser import MEDIA_TYPE
 
 if TYPE_CHECKING:
     from starlette.types import ASGIApp, Receive, Scope, Send

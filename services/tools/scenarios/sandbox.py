@@ -32,7 +32,7 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
-from thidua.service.embedded_redis import RedisServer
+from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

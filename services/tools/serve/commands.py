@@ -58,7 +58,7 @@ from thidua.cli.answers import fail, note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, chosen_language, echo
 from thidua.language import both, concat, join, labelled
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

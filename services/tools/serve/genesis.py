@@ -32,7 +32,7 @@ from services.tools.setup.identity import (
 from thidua.client.invitation_link import InvitationLink
 from thidua.errors import RejectError
 from thidua.language import both
-from thidua.service.settings import Settings
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -12,7 +12,7 @@ from services.reporting.database import sqlite_url
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.serve.data_folder import FolderError
 from thidua.language import both
-from thidua.service.bucket import BucketAddress
+from thidua_server.service.bucket import BucketAddress
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from thidua.errors import RejectError
 from thidua.language import both, concat
-from thidua.service.embedded_redis import LOOPBACK
+from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

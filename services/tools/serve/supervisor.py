@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Final, NoReturn
 from services.tools.runtime.processes import REDIS
 from thidua.errors import ThiduaError
 from thidua.language import both, concat, message_of
-from thidua.service.embedded_redis import LOOPBACK, NotStartedError, free_port
-from thidua.service.exits import describe_exit
+from thidua_server.service.embedded_redis import LOOPBACK, NotStartedError, free_port
+from thidua_server.service.exits import describe_exit
 
 if TYPE_CHECKING:
     from collections.abc import Callable

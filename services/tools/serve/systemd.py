@@ -14,7 +14,7 @@ from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN
 from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua.errors import RejectError
 from thidua.language import Bilingual, Message, both, concat
-from thidua.service.embedded_redis import NoServerError, installed_server
+from thidua_server.service.embedded_redis import NoServerError, installed_server
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence

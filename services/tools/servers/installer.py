@@ -19,7 +19,7 @@ from services.tools.servers.pins import Lock, Package
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.operating_system import locked
-from thidua.service.embedded_redis import NoServerError, installed_server
+from thidua_server.service.embedded_redis import NoServerError, installed_server
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -48,8 +48,8 @@ from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2, KeyRevoke
 from thidua.errors import RejectError, RetryError
 from thidua.language import Message, both, concat, join
 from thidua.network import Transport
-from thidua.service.embedded_redis import LOOPBACK
-from thidua.service.settings import Settings
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -14,7 +14,7 @@ from services.tools.operations.founding.new_log import (
 from services.tools.setup.identity import AUTHORITY, FOUNDED_AT, NAME, NAME_EN, OFFICE, ORIGIN
 from thidua.atomic_files import sync_folders
 from thidua.contracts.units import RecordingOfficeNamed
-from thidua.service.settings import Settings
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -12,8 +12,8 @@ from services.tools.operations.founding.founding_record import generate_log_name
 from thidua.contracts.base import Code, Name
 from thidua.errors import RejectError
 from thidua.language import both, concat
-from thidua.service.settings import Settings
 from thidua.text import search_form
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

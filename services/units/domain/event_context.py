@@ -10,7 +10,6 @@ from thidua.clock import LOCAL, local_day
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused, View, check_required_role, state_fault
-from thidua.deciding.joining import joining_days
 from thidua.deciding.offers import Offer
 from thidua.deciding.registry import (
     Frame,
@@ -23,6 +22,7 @@ from thidua.deciding.registry import (
 from thidua.deciding.rule_versions import CLOSING_DAY_IRRELEVANT_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.joining import joining_days
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -27,11 +27,11 @@ from services.units.domain.state import (
 from thidua.contracts import Event
 from thidua.contracts import units as u
 from thidua.deciding import Judge, Judgement, Recorded, Refused, View, with_officer_names
-from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.late_deliveries import unless_overtaken
-from thidua.deciding.recording import with_on_behalf_recording
 from thidua.deciding.rule_versions import AMENDMENT_KEEPS_PUBLISHED_RANKINGS_SINCE
+from thidua_server.rules.corrections import check_correction_allowed
+from thidua_server.rules.recording import with_on_behalf_recording
 
 
 def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:

@@ -38,7 +38,7 @@ from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.deciding import View
 from thidua.deciding.offers import NOTHING, TEXT, Offer, hypothetical_event
-from thidua.deciding.topic import actions_of_topics
+from thidua_server.rules.topic import actions_of_topics
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

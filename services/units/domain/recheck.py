@@ -36,7 +36,7 @@ from thidua.deciding.registry import (
 )
 from thidua.deciding.rule_versions import RANKING_LISTS_EVERY_MEMBER_SINCE, RESULTS_RECOUNTED_SINCE
 from thidua.deciding.state import registry_of
-from thidua.deciding.topic import only_generated
+from thidua_server.rules.topic import only_generated
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -20,8 +20,8 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
 from thidua.deciding import DerivedEvent, Judgement, Recorded, View
-from thidua.deciding.corrections import check_publisher_may_withdraw
 from thidua.deciding.steps import removed_key
+from thidua_server.rules.corrections import check_publisher_may_withdraw
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -22,11 +22,8 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines, Ladder
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.frozen import omit, replace
-from thidua.deciding.joining import exempting_days, owed_since
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.points import Reporting, deadline_of_report, points_for_delay
 from thidua.deciding.registry import Frame, Registry, cycle_date_range, regulation_in_force
 from thidua.deciding.rule_versions import (
     REPORTS_CHANGED_AFTER_CROSS_CHECK_SINCE,
@@ -34,6 +31,9 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.corrections import unknown_item_refusal
+from thidua_server.rules.joining import exempting_days, owed_since
+from thidua_server.rules.points import Reporting, deadline_of_report, points_for_delay
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -36,11 +36,11 @@ from services.units.domain.topic import RegistryTopic, Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.deciding import topic as topic_module
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
-from thidua.deciding.topic import followers_by_event, topics_by_event
+from thidua_server.rules import topic as topic_module
+from thidua_server.rules.topic import followers_by_event, topics_by_event
 
 REGISTRY_TOPICS: Final[tuple[RegistryTopic[Any], ...]] = (
     log.TOPIC,

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeAlias
 
-from thidua.deciding import topic
 from thidua.deciding.registry import Frame
-from thidua.deciding.topic import DataT
+from thidua_server.rules import topic
+from thidua_server.rules.topic import DataT
 
 if TYPE_CHECKING:
     from services.units.domain.event_context import CycleContext, RegistryContext

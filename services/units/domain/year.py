@@ -31,14 +31,14 @@ from thidua.deciding import (
     stale_fault,
     state_fault,
 )
-from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import omit, replace
-from thidua.deciding.joining import exempting_days, fell_due_before, owed_since
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import members_in_cycle_year, regulation_in_force
 from thidua.deciding.rule_versions import SCORED_WITHOUT_REGISTRATION_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.deadlines import missed_deadline_refusal
+from thidua_server.rules.joining import exempting_days, fell_due_before, owed_since
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -20,9 +20,9 @@ from thidua.cli.help import use_one_language
 from thidua.cli.summaries import summary
 from thidua.cli.terminal import echo, language_from_flag
 from thidua.errors import ThiduaError
+from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
 from thidua.operating_system import write_every_letter
-from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -29,7 +29,7 @@ from typing import Final, Literal
 
 import redis
 
-from thidua.service.embedded_redis import (
+from thidua_server.service.embedded_redis import (
     LOOPBACK,
     START_SECONDS,
     RedisServer,

@@ -17,7 +17,6 @@ import pytest
 from services.archive.cosigning import CosignatureCollector
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from tests.reporting.year import year_2020
-from thidua.service.embedded_redis import free_port
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.waiting import PATIENCE, wait_until
 from thidua.tlog.notes import NoteKey, unsigned
@@ -25,6 +24,7 @@ from thidua.tlog.policy import Group, Policy
 from thidua.tlog.tiles import TileFolder
 from thidua.tlog.witness import write_request
 from thidua.tlog.writing import TileWriter
+from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -33,8 +33,8 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Council
-from thidua.deciding.awards import CouncilVote, has_council_approved, reward_amount
 from thidua.refusals import Code
+from thidua_server.rules.awards import CouncilVote, has_council_approved, reward_amount
 
 TITLES: Final = {title.code: title for title in titles()}
 

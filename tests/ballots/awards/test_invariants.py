@@ -26,8 +26,8 @@ from tests.units.year_2020 import titles
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded, Refused
-from thidua.deciding.awards import reward_amount
 from thidua.testing.story import Story
+from thidua_server.rules.awards import reward_amount
 
 TITLES: Final = {title.code: title for title in titles()}
 SOURCES: Final = (MINISTRY, CHAIR, "/units/LCA", "/units/SLA", "/units/TQG", "/services/ballots")

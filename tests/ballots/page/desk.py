@@ -25,11 +25,11 @@ from thidua.clock import parse_instant
 from thidua.contracts.secret_ballots import CredentialRegistered, SecretVoteCast, TrackerChecked
 from thidua.deciding.registry import Key
 from thidua.refusals import Code, problem
-from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.signing import Algorithm, SigningKey
 from thidua.voting.ballots import check_ballot, read_ballot
 from thidua.voting.credentials import check_registration
 from thidua.voting.proofs import read_proof
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -31,8 +31,8 @@ from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Share, TieRule, TieRuleV2
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.testing.story import local
+from thidua_server.rules.opaque_state import OpaqueState
 
 
 def answers(story, at, data, source=MINISTRY):

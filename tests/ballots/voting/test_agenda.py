@@ -21,8 +21,8 @@ from tests.ballots.remedies.stories import MORNING, vote
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import TieRule
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
+from thidua_server.rules.opaque_state import OpaqueState
 
 TWO_PASS = {"LCA": 7, "LCH": 6, "LSN": 4, "SLA": 4}
 

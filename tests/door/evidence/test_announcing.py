@@ -24,10 +24,10 @@ from tests.door.evidence.store_settings import store_settings
 from tests.door.stack import CYCLE, DoorStack, running_app
 from thidua.audit.rejudging import Rejudging
 from thidua.contracts.units import FileTakenDown
-from thidua.service.commit_point import CommitPoint
-from thidua.service.embedded_redis import free_port
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
+from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
     from contextlib import AbstractAsyncContextManager

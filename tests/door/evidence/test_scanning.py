@@ -19,7 +19,7 @@ from services.door.evidence.scanning import (
 )
 from tests.door.evidence.files import EICAR, PDF
 from thidua.errors import SettingsError
-from thidua.service.embedded_redis import free_port
+from thidua_server.service.embedded_redis import free_port
 
 MAX_FILE_SIZE = 1_000_000
 STUB = """

@@ -23,10 +23,10 @@ from services.door.evidence.store import (
     store_upload,
 )
 from tests.door.evidence.files import pdf
-from thidua.service import bucket as bucket_module
-from thidua.service.bucket import BucketAddress
-from thidua.service.commit_point import CommitPoint
-from thidua.service.embedded_redis import free_port
+from thidua_server.service import bucket as bucket_module
+from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.slow
 

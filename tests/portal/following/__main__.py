@@ -13,7 +13,7 @@ import structlog
 from tests.portal.following.answers import Cluster
 from tests.portal.following.two_years import TwoYears
 from tests.support.library_caches import install_caches
-from thidua.service.garbage_collection import collect_seldom
+from thidua.garbage_collection import collect_seldom
 
 
 def passes(seed, shows_diary):

@@ -8,7 +8,7 @@ from datetime import date, timedelta
 
 from tests.support.clock import LAST_YEAR, real_now
 from thidua.clock import LOCAL
-from thidua.law import in_force as law
+from thidua_server.law import in_force as law
 
 FILE = json.dumps({"sha256": "ab" * 32, "bytes": 9, "name": "abababab.pdf"})
 FOUNDERS = ("AA", "BB", "CC", "DD")

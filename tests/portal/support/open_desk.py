@@ -44,10 +44,10 @@ from thidua.contracts.units import ClockAdvanced
 from thidua.deciding.judge_versions import NEWEST
 from thidua.log.entry import read_entry
 from thidua.refusals import Code, problem
-from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.signing import Algorithm, parse_jws
 from thidua.tlog.notes import NoteSigner
 from thidua.words.terms import CLUSTER
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -13,7 +13,7 @@ from collections import defaultdict
 from tests.rules.qualifiers.fields import KINDS, variations
 from tests.rules.qualifiers.replaying import record_year, replay
 from tests.support.library_caches import install_caches
-from thidua.service.garbage_collection import collect_seldom
+from thidua.garbage_collection import collect_seldom
 
 
 def main():

@@ -9,7 +9,7 @@ from collections import Counter, defaultdict
 from tests.rules.troubled.offered.inspection import SETBACKS
 from tests.rules.troubled.playing import describe_unreached, play_offered, play_staged
 from tests.support.library_caches import install_caches
-from thidua.service.garbage_collection import collect_seldom
+from thidua.garbage_collection import collect_seldom
 
 
 def main():

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.shared.browser.script import Script
-from thidua import browser
+from thidua_server import browser
 
 
 @pytest.fixture(scope="module")

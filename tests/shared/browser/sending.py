@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import Page
 
 from tests.shared.browser.door import Chains, Door
-from thidua import browser as scripts
 from thidua.signing import Algorithm, SigningKey
+from thidua_server import browser as scripts
 
 ORIGIN: Final = "so.example.vn/p0"
 ROOT: Final = "khoa-goc"

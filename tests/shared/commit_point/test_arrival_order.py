@@ -10,7 +10,7 @@ from thidua.clock import from_ms
 from thidua.contracts.units import ClockCorrected
 from thidua.deciding.batch import InboxItem, read_item
 from thidua.log import read_entry, write_recorded
-from thidua.service.arrival_order import ArrivalOrder
+from thidua_server.service.arrival_order import ArrivalOrder
 
 RIGHT, WRONG = NOON + 1000, int(datetime(2031, 1, 1, tzinfo=UTC).timestamp()) * 1000
 

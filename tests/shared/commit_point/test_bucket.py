@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from thidua.errors import SettingsError
-from thidua.service.bucket import Bucket, BucketAddress, BucketUnavailableError
-from thidua.service.commit_point import Batch, CommitPoint, CommitPointError
+from thidua_server.service.bucket import Bucket, BucketAddress, BucketUnavailableError
+from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
 
 
 def test_a_url_gives_the_endpoint_the_folder_and_the_unescaped_keys():

@@ -8,8 +8,8 @@ from http.server import BaseHTTPRequestHandler
 import pytest
 
 from tests.support.loopback import listening
-from thidua.service import bucket as bucket_module
-from thidua.service.bucket import Bucket, BucketAddress, BucketUnavailableError
+from thidua_server.service import bucket as bucket_module
+from thidua_server.service.bucket import Bucket, BucketAddress, BucketUnavailableError
 
 
 @contextmanager

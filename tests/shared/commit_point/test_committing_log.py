@@ -18,15 +18,15 @@ from thidua.client.receipts import hash_in
 from thidua.deciding.batch import InboxItem
 from thidua.errors import GateClosedError, LogShrunkError, RetryError
 from thidua.log import Admission, Admitted, Names, read_entry
-from thidua.log.entry_index import EntryIndex
-from thidua.log.redis_log import RedisLog
-from thidua.service.bucket import BucketUnavailableError
-from thidua.service.commit_point import Batch, CommitPoint, CommitPointError
-from thidua.service.committing_log import CommittingLog
-from thidua.service.indexing import complete, entries_under
-from thidua.service.loop import DecisionLoop, inbox_item
 from thidua.signing import parse_jws
 from thidua.testing.servers import own_redis
+from thidua_server.redis_log.entry_index import EntryIndex
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.bucket import BucketUnavailableError
+from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
+from thidua_server.service.committing_log import CommittingLog
+from thidua_server.service.indexing import complete, entries_under
+from thidua_server.service.loop import DecisionLoop, inbox_item
 
 pytestmark = pytest.mark.slow
 

@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 
 from thidua.contracts import units as u
-from thidua.deciding.working_days import is_weekend
-from thidua.law import in_force as law
+from thidua_server.law import in_force as law
+from thidua_server.rules.working_days import is_weekend
 
 
 @pytest.mark.parametrize("year", [2026, 2027])

@@ -6,7 +6,7 @@ from itertools import pairwise
 
 import pytest
 
-from thidua.log.clock_watch import ClockWatch, running_ms
+from thidua_server.redis_log.clock_watch import ClockWatch, running_ms
 
 MINUTE = 60_000
 

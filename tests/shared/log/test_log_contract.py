@@ -18,14 +18,14 @@ from thidua.log import (
     Names,
     Shrunk,
 )
-from thidua.log.clock_watch import ClockWatch, running_ms
-from thidua.log.entry_index import EntryIndex, Indexed, Place
 from thidua.log.memory import MemoryLog
-from thidua.log.redis_log import RedisLog
-from thidua.service.embedded_redis import RedisServer
-from thidua.service.stream_reader import new_client
 from thidua.testing.log_contract import SUBJECT, TRACE, Dump, LogContract, entry, request
 from thidua.testing.servers import redis_binary
+from thidua_server.redis_log.clock_watch import ClockWatch, running_ms
+from thidua_server.redis_log.entry_index import EntryIndex, Indexed, Place
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.embedded_redis import RedisServer
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator

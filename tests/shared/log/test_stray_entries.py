@@ -5,10 +5,10 @@ from redis.exceptions import ResponseError
 
 from services.tools.operations.log.stray_entries import find_strays, remove_strays
 from thidua.log import Admission, Names
-from thidua.log.redis_log import RedisLog
-from thidua.log.stray_entries import StrayEntryError, require_issued
-from thidua.service.committing_log import _RENUMBER_SCRIPT
-from thidua.service.stream_reader import new_client
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.redis_log.stray_entries import StrayEntryError, require_issued
+from thidua_server.service.committing_log import _RENUMBER_SCRIPT
+from thidua_server.service.stream_reader import new_client
 
 NAMES = Names()
 INBOX = NAMES.inbox("units")

@@ -10,9 +10,14 @@ import pytest
 import redis
 from sqlalchemy import make_url
 
-from thidua.service.embedded_redis import LOOPBACK, NoServerError, NotStartedError, installed_server
 from thidua.testing import servers
 from thidua.testing.servers import ServerMissingError, own_redis, redis_binary, redis_server
+from thidua_server.service.embedded_redis import (
+    LOOPBACK,
+    NoServerError,
+    NotStartedError,
+    installed_server,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable

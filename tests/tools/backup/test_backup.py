@@ -56,11 +56,11 @@ from tests.support.clock import real_now
 from tests.support.languages import assert_only
 from tests.tools.backup.houses import own_redis, restored
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.embedded_redis import free_port
-from thidua.service.stream_reader import new_client
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.embedded_redis import free_port
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from tests.tools.backup.houses import Played

@@ -20,7 +20,7 @@ from services.tools.backup.retention import BackupName, ExpiryTime, Retention
 from services.tools.backup.rotation import select_expired
 from services.tools.caretaker.backup_commands import app
 from tests.tools.backup.small_backups import write_small_backup
-from thidua.service.bucket import Bucket
+from thidua_server.service.bucket import Bucket
 
 START = datetime(2020, 11, 1, tzinfo=UTC)
 A, B = "0000000a", "0000000b"

@@ -42,11 +42,11 @@ from thidua.client.uploads import EvidenceClient
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names, read_entry
-from thidua.service.bucket import Bucket, BucketAddress
-from thidua.service.commit_point import Batch, CommitPoint
 from thidua.signing import parse_jws
 from thidua.testing.waiting import wait_until
 from thidua.tlog.policy import write_policy
+from thidua_server.service.bucket import Bucket, BucketAddress
+from thidua_server.service.commit_point import Batch, CommitPoint
 
 pytestmark = pytest.mark.system
 

@@ -18,7 +18,7 @@ from services.tools.backup.discarding import StillRunningError, discard
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.init import init
 from thidua.log import Names
-from thidua.service.commit_point import Batch, CommitPoint
+from thidua_server.service.commit_point import Batch, CommitPoint
 
 if TYPE_CHECKING:
     from click.testing import Result

@@ -12,7 +12,7 @@ from services.tools.backup.manifest import check_files
 from services.tools.backup.retention import BackupName
 from tests.support.loopback import listening
 from tests.tools.backup.small_backups import write_small_backup
-from thidua.service.bucket import BucketAddress, BucketUnavailableError
+from thidua_server.service.bucket import BucketAddress, BucketUnavailableError
 
 pytestmark = pytest.mark.slow
 

@@ -17,9 +17,9 @@ from services.tools.backup.redis_state import (
 )
 from thidua.errors import LogCorruptError
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
 from thidua.tlog.faults import ArchiveFaultError
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine

@@ -16,7 +16,7 @@ from services.tools.backup.rotation import KEPT_EXTRAS
 from services.tools.caretaker.extra_rules import PAUSE_RATIO
 from tests.tools.caretaker.simulated_machine import SimulatedMachine
 from tests.tools.caretaker.status_lines import status_line
-from thidua.service.bucket import Bucket, BucketRefusedError
+from thidua_server.service.bucket import Bucket, BucketRefusedError
 
 EXTRA = ["extra-backup"]
 

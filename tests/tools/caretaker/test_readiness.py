@@ -14,10 +14,10 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.operations.health.assessment import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
 from tests.tools.caretaker.scripted_task import TASK
-from thidua.service import background
-from thidua.service.embedded_redis import LOOPBACK
-from thidua.service.optional_settings import create_without_invalid_features
 from thidua.testing.waiting import wait_until
+from thidua_server.service import background
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.optional_settings import create_without_invalid_features
 
 pytestmark = pytest.mark.slow
 

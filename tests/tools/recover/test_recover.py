@@ -35,11 +35,11 @@ from thidua.cli.witness import witness_server
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
-from thidua.service.bucket import Bucket, BucketAddress
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import write_policy
 from thidua.tlog.witness import Witness, write_request
+from thidua_server.service.bucket import Bucket, BucketAddress
 
 pytestmark = pytest.mark.system
 

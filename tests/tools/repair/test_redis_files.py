@@ -9,7 +9,7 @@ import redis
 from services.tools.operations.health.damage import DamagedDataError
 from tests.tools.repair.redis_start import SCRIPT, start_container, start_served
 from tests.tools.serve.damage import HARMS, harm
-from thidua.service.embedded_redis import RedisServer
+from thidua_server.service.embedded_redis import RedisServer
 
 VALUE = b"*1\r\n$9\r\n\0\0"
 

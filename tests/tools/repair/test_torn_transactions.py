@@ -22,11 +22,11 @@ from services.tools.repair.redis_files import check_redis_files
 from services.tools.repair.stores import Stores
 from tests.tools.repair.redis_start import SCRIPT, start_container, start_served
 from thidua.log import Appended, Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.embedded_redis import RedisServer
-from thidua.service.stream_reader import new_client
 from thidua.testing.log_contract import SUBJECT, LogContract, entry, request
 from thidua.testing.servers import redis_binary
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.embedded_redis import RedisServer
+from thidua_server.service.stream_reader import new_client
 
 pytestmark = pytest.mark.redis
 

@@ -17,7 +17,7 @@ from services.tools.scenarios.format import (
     split_scenario_at_day_or_line,
 )
 from tests.support.paths import SEED
-from thidua.service.embedded_redis import NotStartedError, RedisServer
+from thidua_server.service.embedded_redis import NotStartedError, RedisServer
 
 if TYPE_CHECKING:
     from pathlib import Path

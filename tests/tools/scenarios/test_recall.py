@@ -23,17 +23,17 @@ from thidua.deciding.batch import Signer
 from thidua.deciding.genesis import first_entries
 from thidua.deciding.log_index import id_key
 from thidua.log import Admission, Admitted, FirstEntries, Names
-from thidua.log.entry_index import EntryIndex
 from thidua.log.memory import MemoryLog
-from thidua.service import recall
-from thidua.service.embedded_redis import RedisServer
-from thidua.service.loop import DecisionLoop, InboxItem, inbox_item
-from thidua.service.recall import NotRecalledError
-from thidua.service.stream_reader import new_client
-from thidua.service.whole_log import WholeLog
 from thidua.signing import Algorithm, SigningKey, payload_of, possession_proof
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.tiles import WIDTH
+from thidua_server.redis_log.entry_index import EntryIndex
+from thidua_server.service import recall
+from thidua_server.service.embedded_redis import RedisServer
+from thidua_server.service.loop import DecisionLoop, InboxItem, inbox_item
+from thidua_server.service.recall import NotRecalledError
+from thidua_server.service.stream_reader import new_client
+from thidua_server.service.whole_log import WholeLog
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator, Sequence

@@ -40,8 +40,8 @@ from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.deciding.frozen import omit
 from thidua.deciding.log_index import recorded_event
-from thidua.law.in_force import templates
 from thidua.log.entry import read_entry
+from thidua_server.law.in_force import templates
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

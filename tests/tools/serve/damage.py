@@ -28,8 +28,8 @@ from tests.tools.serve.keys import register_key, signing_options
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
 from thidua.cli.app import app
-from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.testing.waiting import PATIENCE, wait_until
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 HARMS = ("missing", "cut short", "ending in zeros")
 

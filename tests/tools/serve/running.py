@@ -12,8 +12,8 @@ import httpx
 import psutil
 
 from services.archive.store import SealedLog
-from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.testing.waiting import PATIENCE, wait_until
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 THIDUA = str(Path(sys.executable).with_name("thidua"))
 ORIGIN = "thidua.test/p0"

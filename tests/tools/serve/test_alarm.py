@@ -19,10 +19,10 @@ from thidua.clock import parse_instant, to_ms
 from thidua.contracts import pledges, units
 from thidua.deciding.judge_versions import NEWEST
 from thidua.log import Admission, Names, write_recorded
-from thidua.log.redis_log import RedisLog
-from thidua.service.stream_reader import new_client
 from thidua.signing import SigningKey
 from thidua.testing.waiting import PATIENCE, wait_until
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.stream_reader import new_client
 
 pytestmark = pytest.mark.system
 

@@ -19,8 +19,8 @@ from services.tools.serve.supervisor import restart_delay, rotate_log_file
 from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN, InvalidIdentityError
 from tests.tools.serve.running import thidua
 from thidua.log import Names, read_entry
-from thidua.service.embedded_redis import LOOPBACK
-from thidua.service.settings import Settings
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.settings import Settings
 
 IDENTITY = {ORIGIN: "thidua.test/p0", AUTHORITY: "BNV", NAME: "Sở Nội vụ Đắk Lắk (M'Đrắk) #1 $x"}
 WAITING = [sys.executable, "-c", "import signal; signal.pause()"]

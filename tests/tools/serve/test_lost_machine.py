@@ -24,9 +24,9 @@ from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
 from tests.tools.serve.running import Served, entry, kill, succeeded, thidua
 from thidua.client.uploads import EvidenceClient
-from thidua.service.bucket import BucketAddress
-from thidua.service.embedded_redis import free_port
 from thidua.testing.waiting import PATIENCE, wait_until
+from thidua_server.service.bucket import BucketAddress
+from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.system
 

@@ -31,9 +31,9 @@ from tests.tools.serve.running import (
 )
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
-from thidua.service.embedded_redis import free_port
 from thidua.testing.servers import redis_binary
 from thidua.testing.waiting import PATIENCE, wait_until
+from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.system
 

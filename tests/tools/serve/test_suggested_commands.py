@@ -18,8 +18,8 @@ from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import operator_environment
 from tests.deploy.stand_in import admin
 from tests.tools.serve.running import IDENTITY, THIDUA, Served, succeeded, thidua
-from thidua.service.embedded_redis import LOOPBACK
 from thidua.testing.waiting import PATIENCE
+from thidua_server.service.embedded_redis import LOOPBACK
 
 pytestmark = pytest.mark.system
 

@@ -18,7 +18,7 @@ from rattler import Subdir
 
 from services.tools.servers.installer import InstallError, ensure_server, install
 from services.tools.servers.pins import LOCK_FILE, Lock, Package, Server
-from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 ROOT = Path(__file__).parents[3]
 PLATFORM = str(Subdir.current())

@@ -11,7 +11,7 @@ import pytest
 from services.portal.features.rulebook.honour_rules import honour_template
 from tests.rules.recording import MINISTRY, NOW, REASON, granted_year, send
 from thidua.contracts import units as u
-from thidua.deciding.corrections import check_correction_allowed
+from thidua_server.rules.corrections import check_correction_allowed
 
 AUTHORITY, OFFICE = "BVHTTDL", "/units/AAA"
 RULES = honour_template("AAA", 2019)

@@ -17,8 +17,8 @@ from thidua.contracts.base import Deadline, Share
 from thidua.contracts.rulebook import Council, Deadlines
 from thidua.deciding import Recorded
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.working_days import add_working_days
 from thidua.refusals import Code
+from thidua_server.rules.working_days import add_working_days
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle

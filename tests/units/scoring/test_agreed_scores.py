@@ -35,9 +35,9 @@ from tests.units.scoring.years import (
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
 from thidua.testing.story import local
+from thidua_server.rules.opaque_state import OpaqueState
 
 CAPPED = (
     line("1", 50), line("1.1", 30), line("1.1.a", 20), line("1.1.b", 20, exempt=("LCH",)), line("1.2", 30), line("2", 50),

@@ -32,8 +32,8 @@ from tests.units.scoring.years import (
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TieRule
 from thidua.deciding.offers import offers
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
+from thidua_server.rules.opaque_state import OpaqueState
 
 LAST_DAY = date(2020, 10, 30)
 NEXT_DAY = date(2020, 10, 31)

@@ -10,8 +10,8 @@ from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused, joined
 from tests.units.scoring.years import AT, CHAIR, WHY, agreed, checked, close
 from thidua.contracts import units as u
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.refusals import Code
+from thidua_server.rules.opaque_state import OpaqueState
 
 LATE = date(2020, 12, 30)
 ENDINGS = [

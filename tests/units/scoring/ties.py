@@ -13,8 +13,8 @@ from tests.units import year_2020 as year
 from thidua.contracts import upcast
 from thidua.contracts.rulebook import TieRule
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.points import Score
 from thidua.deciding.registry import Frame, Registry
+from thidua_server.rules.points import Score
 
 RX = datetime(2020, 10, 20, tzinfo=UTC)
 

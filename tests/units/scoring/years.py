@@ -19,8 +19,8 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV5
 from thidua.deciding import Recorded
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.testing.story import told_once
+from thidua_server.rules.opaque_state import OpaqueState
 
 AT, WHY = "2020-11-07 09:00", "Nhập nhầm số liệu"
 CHAIR, DEPUTY, UNIT = year.CHAIR, "/units/LCA", "/units/SLA"

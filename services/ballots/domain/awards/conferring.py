@@ -34,12 +34,6 @@ from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.awards import (
-    council_allows,
-    excluding_title,
-    reward_on,
-    suspension_bars_award,
-)
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.deciding.registry import heirs
@@ -48,6 +42,12 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.awards import (
+    council_allows,
+    excluding_title,
+    reward_on,
+    suspension_bars_award,
+)
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import AwardProcessState, Cycle

@@ -18,11 +18,11 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Council
 from thidua.deciding import Judgement, Recorded, Refused
-from thidua.deciding.awards import CouncilVote, council_votes_in_force
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.awards import CouncilVote, council_votes_in_force
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import AwardProcessState, Cycle

@@ -16,12 +16,12 @@ from services.ballots.domain.voting.recorded_votes import MODES, check_voters, c
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
-from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.rule_versions import RETYPED_COUNT_RECOUNTED_SINCE
 from thidua.deciding.steps import step_key, steps_out_of_order, with_step
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.corrections import unknown_item_refusal
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext

@@ -20,11 +20,11 @@ from services.ballots.domain.topic import Topic
 from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import HASH, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.deadlines import missed_deadline_refusal
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from thidua.deciding.meetings import MeetingKind, had_vacancy, meeting_kind
-from thidua.deciding.seats import Seat, seats_on
+from thidua_server.rules.meetings import MeetingKind, had_vacancy, meeting_kind
+from thidua_server.rules.seats import Seat, seats_on
 
 if TYPE_CHECKING:
     from services.ballots.domain.conference.meeting import Conference

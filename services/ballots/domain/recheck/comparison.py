@@ -20,7 +20,7 @@ from services.ballots.domain.topic import Topic
 from thidua.contracts import ballots as b
 from thidua.deciding import DerivedEvent, View
 from thidua.deciding.offers import NOTHING, hypothetical_event
-from thidua.deciding.topic import only_generated
+from thidua_server.rules.topic import only_generated
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

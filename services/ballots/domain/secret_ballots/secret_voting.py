@@ -26,7 +26,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import Offer
-from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Phrase
@@ -35,6 +34,7 @@ from thidua.voting.canonical import hex_hash, short_hash
 from thidua.voting.credentials import check_registration
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import proof_in
+from thidua_server.rules.topic import only_generated
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

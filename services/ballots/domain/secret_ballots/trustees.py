@@ -31,7 +31,6 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.voting.canonical import written
@@ -46,6 +45,7 @@ from thidua.voting.rounds import (
     published,
 )
 from thidua.voting.tally import read_partial_decryption, tally_in
+from thidua_server.rules.topic import only_generated
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

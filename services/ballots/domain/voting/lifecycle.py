@@ -48,9 +48,9 @@ from thidua.deciding.rule_versions import (
     OTHER_UNITS_BALLOT_NOT_VOIDED_SINCE,
     QUORATE_BALLOT_NOT_VOIDED_SINCE,
 )
-from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.topic import only_generated
 
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle

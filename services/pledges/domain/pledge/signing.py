@@ -26,11 +26,8 @@ from thidua.deciding import (
     View,
     state_fault,
 )
-from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
-from thidua.deciding.joining import joining_days, owed_since
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.pledge import is_in_force_by_deadline
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.deciding.rule_versions import (
     CONTINUED_PLEDGE_REDRAFTED_SINCE,
@@ -38,9 +35,12 @@ from thidua.deciding.rule_versions import (
     OPEN_PLEDGE_REPLACEABLE_SINCE,
     PLEDGE_SIGNED_LATE_SINCE,
 )
-from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.deadlines import missed_deadline_refusal
+from thidua_server.rules.joining import joining_days, owed_since
+from thidua_server.rules.pledge import is_in_force_by_deadline
+from thidua_server.rules.topic import only_generated
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle

@@ -24,13 +24,13 @@ from thidua.contracts.pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.pledge import target_applies
 from thidua.deciding.rule_versions import (
     OLDER_TARGET_RESULT_REFUSED_SINCE,
     PASS_FAIL_TARGETS_SINCE,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.pledge import target_applies
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle

@@ -18,9 +18,9 @@ from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import identifying_fields
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import subjects_of
-from thidua.deciding.recording import is_recordable
 from thidua.deciding.recording_state import affected_submission_keys, signer_code
 from thidua.deciding.registry import active_members, cycle_date_range
+from thidua_server.rules.recording import is_recordable
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

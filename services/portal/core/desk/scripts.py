@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.core.desk.request_context import ROOT
 from services.portal.core.rendering.errors import require_found
-from thidua.browser import FILES, MEDIA_TYPE, script
+from thidua_server.browser import FILES, MEDIA_TYPE, script
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

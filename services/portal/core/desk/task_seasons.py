@@ -14,7 +14,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.meetings import is_put_to_meeting
+from thidua_server.rules.meetings import is_put_to_meeting
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest

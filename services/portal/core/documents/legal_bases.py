@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.core.documents.letterheads import body_key
 from services.portal.core.documents.names import slug
 from services.reporting.projections.registry.body_names import is_peoples_committee
-from thidua.law.in_force import regime
+from thidua_server.law.in_force import regime
 
 if TYPE_CHECKING:
     from services.portal.core.documents.document_data import DocumentData

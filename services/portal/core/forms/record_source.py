@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any, Final
 from services.portal.core.field_names import dumped_event_field
 from services.portal.core.forms.field_specs import FieldSpec
 from services.portal.core.forms.form_parsing import FieldError
-from thidua.deciding.recording import is_file_hash
 from thidua.refusals import Code
 from thidua.words.fields import FieldWords
+from thidua_server.rules.recording import is_file_hash
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -7,9 +7,9 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, NamedTuple
 
 from thidua.contracts.units import BaseSalarySet
-from thidua.law import in_force as law
 from thidua.text import display_date, display_number
 from thidua.words.codes import Word
+from thidua_server.law import in_force as law
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

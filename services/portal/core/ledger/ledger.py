@@ -30,12 +30,12 @@ from thidua.contracts import service_of
 from thidua.contracts.envelope import outline
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.officers import ActingOfficers, officers_on
-from thidua.deciding.opaque_state import OpaqueState
 from thidua.deciding.registry import Frame, active_members, members_in_cycle_year
-from thidua.deciding.seats import Seat
 from thidua.deciding.state import Folded
 from thidua.log.entry import read_entry
 from thidua.signing import payload_of
+from thidua_server.rules.opaque_state import OpaqueState
+from thidua_server.rules.seats import Seat
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence

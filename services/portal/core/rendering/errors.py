@@ -17,8 +17,8 @@ from services.portal.core.history_cache import InvalidAsOfError, StillRebuilding
 from services.reporting.snapshot import NoReadModelsError
 from thidua.errors import RejectError, RetryError, ThiduaError
 from thidua.refusals import Code, problem
-from thidua.service.store_faults import StoreRefusedError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua_server.service.store_faults import StoreRefusedError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.ledger.ledger import Ledger
     from services.portal.core.signing.findings import Finding
-    from thidua.deciding.awards import Rejection
+    from thidua_server.rules.awards import Rejection
 
 _REMEDIES: Final[Mapping[Rejection, Word]] = {
     "appraisal": Word(

@@ -9,9 +9,9 @@ from services.portal.core.documents.blocks import DraftingInstruction
 from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.reporting.projections.rulebook.rules import salaries
 from thidua.clock import local_day
-from thidua.deciding.awards import reward_on, title_for_recipient
 from thidua.deciding.registry import Registry
 from thidua.text import display_date
+from thidua_server.rules.awards import reward_on, title_for_recipient
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from services.portal.core.signing.findings import Information
 from services.units import queries as units
-from thidua.deciding.exemption_text import describe_exemption
+from thidua_server.rules.exemption_text import describe_exemption
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.ledger.ledger import Ledger
     from services.portal.core.rendering.formatting import Formatter
-    from thidua.deciding.points import Exemption
+    from thidua_server.rules.points import Exemption
 
 
 def exemption_sentence(formatter: Formatter, exemption: Exemption) -> str:

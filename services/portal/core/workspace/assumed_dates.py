@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from thidua.deciding.joining import fell_due_before, joining_days
 from thidua.excel.cells import day_of
 from thidua.text import display_date
+from thidua_server.rules.joining import fell_due_before, joining_days
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -30,9 +30,9 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import hypothetical_event
 from thidua.deciding.steps import step_key
-from thidua.deciding.upheld import withdrawal_of
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.upheld import withdrawal_of
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -31,7 +31,7 @@ from services.reporting.projections.registry.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )
-from thidua.deciding.awards import has_council_approved
+from thidua_server.rules.awards import has_council_approved
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -61,7 +61,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.voting.ballot_queries import Ballot
-    from thidua.deciding.award_progress import State
+    from thidua_server.rules.award_progress import State
 
 _YEARS_BACK: Final = 5
 _PROFILE: Final = {

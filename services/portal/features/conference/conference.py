@@ -27,9 +27,9 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.meetings import is_by_election
 from thidua.deciding.officers import ActingOfficers
 from thidua.deciding.registry import heirs
+from thidua_server.rules.meetings import is_by_election
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -18,8 +18,8 @@ from services.reporting.projections.conference.conferences import Conference, li
 from services.reporting.projections.conference.standing import read_meeting_kinds
 from services.reporting.projections.voting.ballot_queries import Ballot, ballot_names, list_ballots
 from thidua.contracts import ballots as b
-from thidua.deciding.meetings import is_by_election
 from thidua.words.codes import Word
+from thidua_server.rules.meetings import is_by_election
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

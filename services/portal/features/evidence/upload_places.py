@@ -11,9 +11,9 @@ from thidua.contracts.base import EvidenceV2
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import EvidenceStoredV2
 from thidua.deciding import Refused
-from thidua.deciding.file_access import citation_reaches, is_member_for_files
 from thidua.deciding.log_index import service_source
 from thidua.refusals import Code
+from thidua_server.rules.file_access import citation_reaches, is_member_for_files
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -58,7 +58,7 @@ from thidua.contracts.subject import parse_subject
 from thidua.deciding.duties import YEARS, subjects_of
 from thidua.deciding.officers import ActingOfficers
 from thidua.deciding.registry import cycle_date_range
-from thidua.deciding.seats import Seat
+from thidua_server.rules.seats import Seat
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterable, Sequence

@@ -57,10 +57,10 @@ from thidua.honours.eligibility import Verdict
 from thidua.honours.evaluation import count_awards, evaluate, paid_titles, title_reward
 from thidua.honours.frozen import DecidedRecord, freeze, read_frozen
 from thidua.honours.records import Entry
-from thidua.law import in_force as law
 from thidua.text import display_number
 from thidua.words.codes import WORDS, Word
 from thidua.words.years import SCHOOL, YEAR_KINDS
+from thidua_server.law import in_force as law
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -31,10 +31,10 @@ from services.portal.features.importing.score_layouts import (
 )
 from services.portal.features.scoring.score_column import AGREED, OWN
 from thidua.contracts.rulebook import parents
-from thidua.deciding.points import is_measured
 from thidua.excel.faults import quoted
 from thidua.excel.layout import normalise_words
 from thidua.words.codes import Word
+from thidua_server.rules.points import is_measured
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

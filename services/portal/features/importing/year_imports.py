@@ -42,11 +42,11 @@ from services.portal.features.workspace.routes import plan_draft
 from services.units import queries as units
 from thidua.contracts.pass_fail import is_pass_fail
 from thidua.contracts.rulebook import ScoringTableV5
-from thidua.deciding.points import is_measured
 from thidua.excel.rules import Named
 from thidua.excel.wording import comparable
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
+from thidua_server.rules.points import is_measured
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

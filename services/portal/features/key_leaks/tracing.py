@@ -11,7 +11,7 @@ from thidua.clock import format_instant, local_day
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.key_revocation import is_revocation_new
+from thidua_server.rules.key_revocation import is_revocation_new
 
 if TYPE_CHECKING:
     from datetime import date

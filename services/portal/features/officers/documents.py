@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
     from services.reporting.projections.officers.officers import OfficerStep
-    from thidua.deciding.seats import Term
+    from thidua_server.rules.seats import Term
 
 
 def recognition_codes(data: DocumentData) -> list[str]:

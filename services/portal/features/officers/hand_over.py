@@ -17,8 +17,8 @@ from thidua.deciding.registry import (
     cycle_date_range,
     regulation_in_force,
 )
-from thidua.deciding.seats import Seat
 from thidua.language import Bilingual
+from thidua_server.rules.seats import Seat
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

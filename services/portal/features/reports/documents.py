@@ -33,7 +33,7 @@ from services.reporting.projections.pledge.target_results import carried_over, d
 from services.reporting.projections.registry.body_names import DOTS
 from services.reporting.projections.reports.report_queries import find_report, submitted_reports
 from services.reporting.seasons import half_year_end
-from thidua.deciding.pledge import target_applies
+from thidua_server.rules.pledge import target_applies
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -19,8 +19,8 @@ from services.reporting.projections.pledge.target_results import (
     declining_units,
     reported_values,
 )
-from thidua.deciding.pledge import target_applies
 from thidua.excel.wording import comparable
+from thidua_server.rules.pledge import target_applies
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping

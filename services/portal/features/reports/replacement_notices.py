@@ -19,7 +19,7 @@ from services.reporting.projections.reports.report_queries import find_sent_repo
 from services.units import queries as units
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding.points import sum_for_unit
+from thidua_server.rules.points import sum_for_unit
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -24,9 +24,9 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.pass_fail import FAILED, PASSED, is_pass_fail
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding.joining import fell_due_before, joining_days
 from thidua.words.codes import Word
 from thidua.words.plurals import format_count
+from thidua_server.rules.joining import fell_due_before, joining_days
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator, Mapping, Sequence

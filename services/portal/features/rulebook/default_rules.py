@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua.deciding.registry import regulation_in_force
-from thidua.law import in_force as law
+from thidua_server.law import in_force as law
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -9,7 +9,7 @@ from services.portal.core.field_names import with_fields
 from thidua.contracts import taken_by, upcast
 from thidua.contracts import units as u
 from thidua.deciding.rule_versions import STAFF_TITLES_SINCE
-from thidua.law.in_force import _read_json_text
+from thidua_server.law.in_force import _read_json_text
 
 if TYPE_CHECKING:
     from thidua.deciding.registry import Registry

@@ -19,11 +19,11 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.subject import parse_subject
 from thidua.deciding.registry import regulation_in_force
-from thidua.deciding.working_days import is_weekend
-from thidua.law import in_force as law
 from thidua.text import display_date
 from thidua.words.codes import Word
 from thidua.words.fields import PAPERS
+from thidua_server.law import in_force as law
+from thidua_server.rules.working_days import is_weekend
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from services.portal.core.forms.form_parsing import FormInput
     from services.portal.core.ledger.ledger import Ledger
     from thidua.deciding.registry import Registry
-    from thidua.law.in_force import DayOff
+    from thidua_server.law.in_force import DayOff
 
 _YEARLY_FIELDS: Final = frozenset({"basis", "adopted_on", "deadlines"})
 """The fields that change every year; other fields are collapsed while they are unchanged."""

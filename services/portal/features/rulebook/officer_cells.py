@@ -11,8 +11,8 @@ from services.portal.core.workspace.facts import Fact, Fault
 from services.portal.features.rulebook.seat_cells import SeatCells, is_voted_again, named_unit
 from services.portal.features.rulebook.set_up import RECORDER_KEY, seat_key
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
-from thidua.deciding.seats import Seat
 from thidua.words.codes import Word
+from thidua_server.rules.seats import Seat
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -18,10 +18,10 @@ from thidua.contracts.base import next_year
 from thidua.contracts.organisation import UNSAID, Leadership
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding.steps import ABOUT_THE_YEAR
-from thidua.law import in_force as law
 from thidua.text import display_date
 from thidua.words.codes import Word
 from thidua.words.years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YEAR_KINDS, YearKind
+from thidua_server.law import in_force as law
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

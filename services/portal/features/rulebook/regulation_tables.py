@@ -29,7 +29,7 @@ from services.portal.features.rulebook.title_cells import TitleCells
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import DeadlineName, TitleV2
-from thidua.law import in_force as law
+from thidua_server.law import in_force as law
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.features.rulebook.basis import Basis
-    from thidua.deciding.seats import Seat
+    from thidua_server.rules.seats import Seat
 
 MISTAKE: Final = "ghi-nham"
 CHANGE: Final = "thay-doi"

@@ -19,7 +19,7 @@ from services.portal.features.rulebook.regulation_tables import regulation_parts
 from services.portal.features.rulebook.rulebook_cells import RulebookCells
 from services.portal.features.rulebook.rulebook_tables import rulebook_tables
 from thidua.contracts import units as u
-from thidua.law import in_force as law
+from thidua_server.law import in_force as law
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

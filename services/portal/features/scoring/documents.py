@@ -42,8 +42,8 @@ from services.reporting.projections.scoring.score_queries import (
 from services.reporting.projections.scoring.self_scores import read_self_scores
 from services.reporting.projections.scoring.total_parts import parts_beside_reasons
 from thidua.contracts.rulebook import parents
-from thidua.deciding.exemption_text import describe_exemption
 from thidua.deciding.rule_versions import PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE
+from thidua_server.rules.exemption_text import describe_exemption
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,7 +10,7 @@ from services.reporting.projections.scoring.score_queries import read_exemptions
 if TYPE_CHECKING:
     from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.deciding.points import Exemption
+    from thidua_server.rules.points import Exemption
 
 
 def exemptions_of_ranking(read: ReadSnapshot, ranking: Ranking | None) -> list[Exemption]:

@@ -16,7 +16,7 @@ from services.reporting.projections.scoring.score_queries import (
     read_reporting,
     read_unit_scores,
 )
-from thidua.deciding.points import deadline_of_report
+from thidua_server.rules.points import deadline_of_report
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -13,8 +13,8 @@ from services.portal.core.workspace.facts import AskedInReview, Fact, Fault
 from services.units import queries as units
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.deciding.points import is_measured
 from thidua.words.codes import Word
+from thidua_server.rules.points import is_measured
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence

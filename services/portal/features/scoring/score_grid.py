@@ -39,7 +39,7 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import parents
 from thidua.deciding.offers import hypothetical_event
-from thidua.deciding.points import is_measured, points_of, sum_for_unit
+from thidua_server.rules.points import is_measured, points_of, sum_for_unit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

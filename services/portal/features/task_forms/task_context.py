@@ -23,8 +23,8 @@ from thidua.contracts.ballots import BallotOpened, ConferenceConvened
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import ScoringClosed
-from thidua.deciding.meetings import is_by_election
 from thidua.words.mending import mending
+from thidua_server.rules.meetings import is_by_election
 
 
 def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, Any]:

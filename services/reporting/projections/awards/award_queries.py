@@ -15,7 +15,7 @@ from services.reporting.projections.commendations import commendations
 from services.reporting.projections.voting.ballots import ballots
 from services.reporting.projections.voting.outdated import annulments
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.award_progress import AwardProgress
+from thidua_server.rules.award_progress import AwardProgress
 
 if TYPE_CHECKING:
     from services.reporting.rows import Row

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.awards.progress_queries import council_sessions
 from services.reporting.projections.rulebook.rules import cycle_regulation
-from thidua.deciding.awards import CouncilVote, has_council_approved
+from thidua_server.rules.awards import CouncilVote, has_council_approved
 
 if TYPE_CHECKING:
     from services.reporting.projections.voting.conclusion import Wording

@@ -29,7 +29,7 @@ from services.reporting.projections.year.cycles import suspensions
 from thidua.clock import local_day, parse_instant
 from thidua.contracts.ballots import CouncilVoted
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.award_progress import (
+from thidua_server.rules.award_progress import (
     NO_AWARDS,
     AwardFacts,
     DossierFacts,
@@ -37,7 +37,7 @@ from thidua.deciding.award_progress import (
     YearProgress,
     award_progress,
 )
-from thidua.deciding.awards import council_votes_in_force
+from thidua_server.rules.awards import council_votes_in_force
 
 if TYPE_CHECKING:
     from collections.abc import Collection

@@ -18,7 +18,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.meetings import MeetingKind, had_vacancy, meeting_kind
+from thidua_server.rules.meetings import MeetingKind, had_vacancy, meeting_kind
 
 if TYPE_CHECKING:
     from services.reporting.rows import Row

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from services.reporting.projections.scoring.scores import evidence
 from services.reporting.projections.takedowns import cited_files, files_taken_down
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.file_access import citation_reaches
+from thidua_server.rules.file_access import citation_reaches
 
 if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot

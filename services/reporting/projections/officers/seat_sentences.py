@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.deciding.seats import Seat
+    from thidua_server.rules.seats import Seat
 
 
 class Vacancy(NamedTuple):

@@ -20,7 +20,7 @@ from services.reporting.projections.registry.members import read_registry
 from thidua.contracts import ballots as b
 from thidua.deciding.officers import STATUS_AFTER
 from thidua.deciding.registry import Frame
-from thidua.deciding.seats import Seat, Term, seats_on
+from thidua_server.rules.seats import Seat, Term, seats_on
 
 if TYPE_CHECKING:
     from datetime import date

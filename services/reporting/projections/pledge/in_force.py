@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from services.reporting.projections.officers.leadership import judge_versions
 from services.reporting.projections.pledge.pledges import drafts, is_continued, pledges
 from services.reporting.projections.rulebook.rules import cycle_regulation
-from thidua.deciding.pledge import is_in_force_by_deadline
+from thidua_server.rules.pledge import is_in_force_by_deadline
 
 if TYPE_CHECKING:
     from services.reporting.rows import Row

@@ -15,7 +15,7 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import next_year
 from thidua.contracts.pass_fail import FAILED, PASSED, is_pass_fail_limit
 from thidua.contracts.subject import parse_subject
-from thidua.deciding.pledge import target_applies
+from thidua_server.rules.pledge import target_applies
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

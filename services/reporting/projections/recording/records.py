@@ -25,8 +25,8 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.deciding.recording import is_event_about_unit, is_file_hash, units_concerned
 from thidua.deciding.recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
+from thidua_server.rules.recording import is_event_about_unit, is_file_hash, units_concerned
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 
 from services.reporting.projections.registry.organisations import cluster_organisations
 from services.reporting.projections.registry.units import memberships, units
-from thidua.deciding.joining import joining_days
 from thidua.deciding.registry import (
     Frame,
     Membership,
@@ -18,6 +17,7 @@ from thidua.deciding.registry import (
     members_since,
     nearest_day_of_year,
 )
+from thidua_server.rules.joining import joining_days
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

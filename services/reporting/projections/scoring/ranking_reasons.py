@@ -26,7 +26,7 @@ from services.reporting.projections.scoring.score_queries import (
 from services.reporting.projections.scoring.scores import adjustments, deductions
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-from thidua.deciding.points import Exemption
+from thidua_server.rules.points import Exemption
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry

@@ -10,8 +10,8 @@ from services.reporting.projections.scoring.scores import (
     point_changes,
 )
 from thidua.contracts.base import format_points
-from thidua.deciding.points import Score
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
+from thidua_server.rules.points import Score
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry

@@ -36,8 +36,8 @@ from services.reporting.projections.scoring.scores import (
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
-from thidua.deciding.points import sum_for_unit
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
+from thidua_server.rules.points import sum_for_unit
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -35,7 +35,10 @@ from services.reporting.projections.takedowns import is_file_attached_to_an_even
 from thidua.clock import local_day, parse_instant
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Deadlines
-from thidua.deciding.points import (
+from thidua.deciding.rule_versions import DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE
+from thidua.text import display_date, display_number
+from thidua.words.codes import WORDS
+from thidua_server.rules.points import (
     Exemption,
     Reporting,
     Score,
@@ -44,9 +47,6 @@ from thidua.deciding.points import (
     scores_in_force,
     sum_for_unit,
 )
-from thidua.deciding.rule_versions import DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE
-from thidua.text import display_date, display_number
-from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.scores import claims, sheets
-from thidua.deciding.points import sum_for_unit
+from thidua_server.rules.points import sum_for_unit
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

@@ -25,16 +25,16 @@ from thidua.deciding.log_index import ChainHead, id_key, recorded_event
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.log import FirstEntries, Names, write_recorded
-from thidua.log.redis_log import RedisLog
 from thidua.release import development_warning
-from thidua.service.bucket import Bucket, BucketAddress
-from thidua.service.commit_point import IDENTITY
-from thidua.service.settings import Settings
-from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.bucket import Bucket, BucketAddress
+from thidua_server.service.commit_point import IDENTITY
+from thidua_server.service.settings import Settings
+from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 PRIVATE: Final = 0o600
 _SET_UP_IDS: Final[dict[type[EventData], str]] = {

@@ -31,8 +31,8 @@ from services.tools.operations.health.readiness_words import with_vietnamese
 from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.clock import LOCAL, from_ms
 from thidua.language import Language, both, concat, fill, in_language, join
-from thidua.log.stray_entries import STRAY_ENTRY
-from thidua.service.optional_settings import FEATURES
+from thidua_server.redis_log.stray_entries import STRAY_ENTRY
+from thidua_server.service.optional_settings import FEATURES
 
 DECIDING: Final = ("units", "ballots", "pledges")
 REPORTING: Final = ("projector", "archive", "web")

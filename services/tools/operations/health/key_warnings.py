@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from services.tools.operations.keys.retired_secrets import TASK
 from thidua.language import both, concat
-from thidua.service.key_label import key_label
 from thidua.words.plurals import format_count
+from thidua_server.service.key_label import key_label
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

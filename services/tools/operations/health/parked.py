@@ -11,7 +11,7 @@ from pydantic import SecretStr
 from thidua.cli.answers import identity
 from thidua.errors import RetryError
 from thidua.language import both, concat
-from thidua.service.settings import Settings
+from thidua_server.service.settings import Settings
 
 
 class ReportingUnavailableError(RetryError):

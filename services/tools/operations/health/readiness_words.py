@@ -6,7 +6,7 @@ import re
 from typing import Final
 
 from thidua.language import Language, Message, in_language
-from thidua.service.store_faults import StoreFault
+from thidua_server.service.store_faults import StoreFault
 
 _VIETNAMESE: Final = {
     r"the gate is closed": "cổng ghi đóng",

@@ -22,8 +22,8 @@ from thidua.cli.answers import typed_passphrase
 from thidua.cli.terminal import ask_secret
 from thidua.errors import RejectError
 from thidua.language import both, english
-from thidua.service.settings import Settings
 from thidua.tlog.faults import ArchiveFaultError
+from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
 
-    from thidua.service.commit_point import CommitPoint
     from thidua.tlog.notes import NoteKey
+    from thidua_server.service.commit_point import CommitPoint
 
 
 class OutdatedKeysError(RejectError):

@@ -44,9 +44,9 @@ if TYPE_CHECKING:
     from services.tools.operations.founding.founding_record import GenesisRecord
     from services.tools.operations.recovery.restore_log import LogToRestore
     from thidua.audit.verifying import Progress
-    from thidua.service.commit_point import CommitPoint
     from thidua.signing import SigningKey
     from thidua.tlog.notes import NoteKey
+    from thidua_server.service.commit_point import CommitPoint
 
 PENDING_KEY: Final = "reporting-next.pem"
 MOST_KEYS: Final = MOST_SIGNATURES // 2

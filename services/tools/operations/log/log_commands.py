@@ -54,13 +54,13 @@ from thidua.contracts import SERVICES
 from thidua.errors import RetryError, ThiduaError
 from thidua.language import Message, both, concat
 from thidua.log import Names
-from thidua.log.redis_log import RedisLog
-from thidua.service.commit_point import CommitPoint, CommitPointError
-from thidua.service.settings import Settings
-from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.signing import SigningKey
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import Policy
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.commit_point import CommitPoint, CommitPointError
+from thidua_server.service.settings import Settings
+from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 app = typer.Typer()
 """The commands of ``thidua log`` that need no set-up code; ``setup.log_app`` adds the others."""

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from thidua.client.door_client import Publisher, Reply
     from thidua.contracts import EventData
     from thidua.deciding.registry import Key
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 OWNER: Final = service_source(DOOR)
 _REASON: Final = "Thay khóa của cổng tiếp nhận"

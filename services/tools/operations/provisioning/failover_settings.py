@@ -9,7 +9,7 @@ from services.tools.operations.provisioning.secret_mounts import COMMIT_POINT_FI
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
 from thidua.errors import RejectError, SettingsError
 from thidua.language import both
-from thidua.service.bucket import BucketAddress
+from thidua_server.service.bucket import BucketAddress
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -10,7 +10,7 @@ from services.tools.operations.provisioning.private_files import (
     password_digest,
     write_private_file,
 )
-from thidua.service.embedded_redis import LOOPBACK, RedisServer
+from thidua_server.service.embedded_redis import LOOPBACK, RedisServer
 
 
 @dataclass(slots=True, kw_only=True)

@@ -8,18 +8,18 @@ from typing import TYPE_CHECKING
 from thidua.errors import RetryError, SettingsError, StopError
 from thidua.language import both, english
 from thidua.log import read_entry
-from thidua.service.commit_point import CommitPoint
-from thidua.service.committing_log import CommittingLog
-from thidua.service.settings import Settings
-from thidua.service.whole_log import SealedFolder
 from thidua.tlog.faults import ArchiveFaultError
+from thidua_server.service.commit_point import CommitPoint
+from thidua_server.service.committing_log import CommittingLog
+from thidua_server.service.settings import Settings
+from thidua_server.service.whole_log import SealedFolder
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from pathlib import Path
 
     from services.tools.operations.recovery.restore_log import LogToRestore
-    from thidua.log.redis_log import RedisLog
+    from thidua_server.redis_log.redis_log import RedisLog
 
 
 class CommitPointBehindError(StopError):

@@ -47,8 +47,8 @@ if TYPE_CHECKING:
     from thidua.contracts import Event
     from thidua.deciding.registry import Key
     from thidua.log import Entry
-    from thidua.log.redis_log import RedisLog
     from thidua.tlog.policy import Policy
+    from thidua_server.redis_log.redis_log import RedisLog
 
 PAGE: Final = 1000
 PUBLIC: Final = "archive"

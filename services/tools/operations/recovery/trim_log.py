@@ -18,8 +18,8 @@ from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from thidua.log.redis_log import RedisLog
     from thidua.tlog.policy import Policy
+    from thidua_server.redis_log.redis_log import RedisLog
 
 
 def count_backed_up_entries(copy: Path, files: TileFolder, policy: Policy) -> int:

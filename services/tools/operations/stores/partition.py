@@ -14,7 +14,7 @@ from pydantic_settings import BaseSettings
 from thidua.errors import SettingsError
 from thidua.language import both
 from thidua.log.names import Names
-from thidua.service.settings import Settings, _FileSettingsSource
+from thidua_server.service.settings import Settings, _FileSettingsSource
 
 PARTITION: Final = "THIDUA_PARTITION"
 

@@ -10,11 +10,11 @@ from redis.exceptions import RedisError
 from services.tools.operations.stores.partition import configured_names
 from thidua.errors import RejectError, RetryError
 from thidua.language import both, concat
-from thidua.log.redis_log import RedisLog
-from thidua.service.settings import Settings
-from thidua.service.store_faults import StoreFault, fault_of
-from thidua.service.stream_reader import new_client
-from thidua.service.whole_log import WholeLog, whole_log
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.settings import Settings
+from thidua_server.service.store_faults import StoreFault, fault_of
+from thidua_server.service.stream_reader import new_client
+from thidua_server.service.whole_log import WholeLog, whole_log
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

@@ -15,7 +15,6 @@ from services.units.domain.topic import RegistryTopic
 from thidua.contracts import SERVICES, EventData, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
-from thidua.deciding.key_revocation import is_revocation_new
 from thidua.deciding.log_index import service_key_id
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.deciding.registry import roles_held
@@ -25,6 +24,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 from thidua.signing import check_possession
 from thidua.signing.keys import VerifyingKey
+from thidua_server.rules.key_revocation import is_revocation_new
 
 _SERVICES_WITH_KEYS: Final = (*SERVICES, "reporting", "door")
 _MAX_KID_PREFIX: Final = 58

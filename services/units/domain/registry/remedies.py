@@ -15,7 +15,6 @@ from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.registry import (
     Frame,
@@ -35,6 +34,7 @@ from thidua.deciding.rule_versions import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.corrections import check_publisher_may_withdraw, unknown_item_refusal
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

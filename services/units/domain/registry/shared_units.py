@@ -23,9 +23,9 @@ from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fa
 from thidua.deciding.evolve import evolve_registry
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Unit
-from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.topic import only_generated
 
 
 def decide_unit_shared(data: u.UnitShared, context: RegistryContext) -> Judgement:

@@ -27,10 +27,10 @@ from thidua.deciding.rule_versions import (
     REGULATION_AMENDED_AFTER_RANKING_SINCE,
     REGULATION_PER_CLUSTER_GROUP_SINCE,
 )
-from thidua.deciding.topic import only_generated
-from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.topic import only_generated
+from thidua_server.rules.working_days import is_weekend
 
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MINIMAL_REGULATION: Final = {

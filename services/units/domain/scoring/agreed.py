@@ -21,10 +21,10 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.offers import Offer
-from thidua.deciding.points import Score, is_measured
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.points import Score, is_measured
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

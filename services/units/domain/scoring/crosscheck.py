@@ -37,10 +37,10 @@ from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV5
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.points import Score, find_score_band, is_measured
 from thidua.deciding.rule_versions import POINTS_COMPUTED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.points import Score, find_score_band, is_measured
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -11,8 +11,8 @@ from services.units.domain.reports import State as ReportState
 from services.units.domain.scoring.adjustments import State as AdjustmentState
 from services.units.domain.scoring.crosscheck import State as CrossCheckState
 from thidua.deciding.frozen import omit, replace
-from thidua.deciding.points import Score, scores_in_force
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
+from thidua_server.rules.points import Score, scores_in_force
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

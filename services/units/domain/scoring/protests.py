@@ -27,10 +27,10 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
-from thidua.deciding.points import Score, is_measured
 from thidua.deciding.rule_versions import POINTS_COMPUTED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.points import Score, is_measured
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

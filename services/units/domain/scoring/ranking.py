@@ -35,7 +35,6 @@ from thidua.deciding import DerivedEvent, Judgement, Recorded, Refused, state_fa
 from thidua.deciding.derived_events import fits_an_entry
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.points import Score, is_measured
 from thidua.deciding.registry import regulation_in_force
 from thidua.deciding.rule_versions import (
     POINTS_COMPUTED_SINCE,
@@ -44,9 +43,10 @@ from thidua.deciding.rule_versions import (
     SCORES_FIT_TABLE_AT_CLOSING_SINCE,
     UNCHANGED_RANKING_KEPT_SINCE,
 )
-from thidua.deciding.topic import only_generated
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.points import Score, is_measured
+from thidua_server.rules.topic import only_generated
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -28,9 +28,9 @@ from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
-from thidua.deciding.points import Score
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.points import Score
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -20,10 +20,10 @@ from services.units.domain.scoring.scoring_table import check_points_range
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5, proportional_points
 from thidua.deciding import Refused, state_fault
-from thidua.deciding.points import Score, find_score_band, is_measured, points_of
 from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE, POINTS_COMPUTED_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.points import Score, find_score_band, is_measured, points_of
 
 
 def verified_scores(context: CycleContext, unit: str) -> dict[str, Score]:

@@ -34,13 +34,13 @@ from thidua.contracts import units as u
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV5
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
-from thidua.deciding.joining import owed_since
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.points import points_of, scores_in_force
 from thidua.deciding.registry import cycle_date_range
 from thidua.deciding.rule_versions import SHEET_CORRECTED_AFTER_CROSS_CHECK_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
+from thidua_server.rules.joining import owed_since
+from thidua_server.rules.points import points_of, scores_in_force
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

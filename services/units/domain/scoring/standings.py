@@ -17,12 +17,12 @@ from thidua.contracts.rulebook import TieRule, TieStepV2
 from thidua.deciding import View
 from thidua.deciding.offers import NOTHING, hypothetical_event
 from thidua.deciding.officers import has_chaired
-from thidua.deciding.points import points_of, sum_for_unit, sum_points_by_group
 from thidua.deciding.registry import Frame, Registry
 from thidua.deciding.rule_versions import (
     DUTIES_BEGIN_WITH_MEMBERSHIP_SINCE,
     REPORTS_OF_ONE_DAY_EQUAL_SINCE,
 )
+from thidua_server.rules.points import points_of, sum_for_unit, sum_points_by_group
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle

@@ -40,8 +40,8 @@ from tests.portal.support.word_files import read_word
 from tests.support.empty_read_models import start_projector
 from tests.support.played import played
 from thidua.contracts import units as u
-from thidua.law.in_force import templates
 from thidua.text import display_number
+from thidua_server.law.in_force import templates
 
 DEPARTMENT, PROVINCE = "Sở Y tế tỉnh Hải Vân", "Ủy ban nhân dân tỉnh Hải Vân"
 CHAIRMAN, PREMIER = f"Chủ tịch {PROVINCE}", "Thủ tướng Chính phủ"

@@ -31,8 +31,8 @@ from tests.portal.support.word_files import read_word
 from thidua.client.door_client import Publisher
 from thidua.contracts import units as u
 from thidua.deciding.log_index import service_key_id, service_source
-from thidua.law.in_force import salary
 from thidua.text import display_number
+from thidua_server.law.in_force import salary
 
 PROVINCE = "Ủy ban nhân dân tỉnh Hải Vân"
 OFFICE = u.RecordingOfficeNamed(name_vi="Đơn vị AA", place="Hải Vân", symbol="KTĐ")

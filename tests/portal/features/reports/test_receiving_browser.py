@@ -14,7 +14,7 @@ from tests.shared.browser.actions import follow
 from tests.shared.browser.threads import browser_sandbox
 from tests.support.clock import unix_time
 from thidua.client.door_client import DoorClient
-from thidua.service.embedded_redis import LOOPBACK
+from thidua_server.service.embedded_redis import LOOPBACK
 
 pytestmark = pytest.mark.desk
 

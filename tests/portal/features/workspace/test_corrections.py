@@ -24,7 +24,7 @@ from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.support.paths import SEED
 from thidua.client.door_client import Publisher
-from thidua.law import in_force as law
+from thidua_server.law import in_force as law
 
 SENT = {"to-trinh/tep": FILE, "to-trinh/ngay": day("28/11")}
 

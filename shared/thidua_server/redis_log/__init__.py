@@ -1,0 +1,1 @@
+"""The log in Redis, and the Lua scripts that write it."""

@@ -1,0 +1,1 @@
+"""Pure rules that the judges share with the read models and the pages."""
