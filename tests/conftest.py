@@ -14,12 +14,12 @@ from services.tools.servers.installer import InstallError, ensure_server
 from tests.support.library_caches import install_caches
 from tests.support.paths import SEED, THREE
 from tests.support.seeds import configure_hypothesis
+from tests.support.story import Story
 from tests.support.trust_store import load_authorities_on_demand
 from thidua.deciding import Judgement, RefusalFacts, Refused
 from thidua.garbage_collection import collect_seldom
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import translate_fact
-from thidua.testing.story import Story
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from services.tools.scenarios.sandbox import Sandbox
 
 pytest_plugins = [
-    "thidua.testing.fixtures",
+    "tests.support.server_fixtures",
     "tests.support.buckets",
     "tests.support.extended",
     "tests.support.fixed_date",

@@ -21,9 +21,9 @@ from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.log_process import LogConnections
 from services.reporting.metrics import ProjectorMetrics
 from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
+from tests.support.waiting import until
 from thidua.log.names import Names
 from thidua.signing import parse_jws
-from thidua.testing.waiting import until
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_broker, new_client, wait_for_redis
 

@@ -12,8 +12,8 @@ from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.support.paths import SEED
 from tests.support.played import played
+from tests.support.waiting import wait_until
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
 from thidua.tlog.prints import FOLDER

@@ -19,6 +19,8 @@ from services.tools.scenarios.results import write_trust_policy
 from services.tools.scenarios.sandbox import JUDGES, Sandbox
 from tests.audit.restoring import kept
 from tests.audit.restoring import restored as written
+from tests.support.servers import own_redis
+from tests.support.waiting import judged, wait_until
 from tests.system.seed_outcome import ends_as_the_worked_example_says
 from thidua.audit.rejudging import Rejudging
 from thidua.audit.verified_archive import hold
@@ -27,8 +29,6 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import from_ms
 from thidua.contracts.units import LogRestored
 from thidua.log import Names
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import judged, wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path

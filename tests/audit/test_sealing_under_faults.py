@@ -17,11 +17,11 @@ import redis
 
 from services.archive.store import PUBLIC, Archive, SealedLog
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
+from tests.support.servers import own_redis
+from tests.support.waiting import wait_until
 from thidua import atomic_files
 from thidua.audit.authentic import Authenticity
 from thidua.log import Names
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import wait_until
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.notes import read_checkpoint

@@ -14,6 +14,7 @@ from typing import Final, TypeVar
 from services.ballots.domain import JUDGE, Cycle
 from tests.ballots import year_2020 as year
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
+from tests.support.story import Story, local, told_once
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -22,7 +23,6 @@ from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Question, VotingRules
 from thidua.deciding import Judgement
 from thidua.deciding.offers import Offer, offers
-from thidua.testing.story import Story, local, told_once
 
 HALF: Final = Share(num=1, den=2, op="more-than")
 TWO_THIRDS: Final = Share(num=2, den=3)

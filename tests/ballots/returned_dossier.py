@@ -4,7 +4,7 @@ from datetime import date
 
 from services.ballots.domain.state import Cycle
 from tests.ballots.year_2020 import accept, proposed, received, returned, submitted
-from thidua.testing.story import Story
+from tests.support.story import Story
 
 
 def returned_before_new_year() -> Story[Cycle]:

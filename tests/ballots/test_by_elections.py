@@ -21,12 +21,12 @@ from tests.ballots.officer_stories import (
 from tests.ballots.remedies.stories import withdrawal
 from tests.ballots.voting.recorded_counts import counted
 from tests.ballots.year_2020 import CYCLE, MINISTRY, NEXT, UNITS, initial_story
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.recording import RecordingGranted
 from thidua.deciding.registry import acting_chair, acting_deputies
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 DEPUTY = "/units/LCA"
 CLOSES = "2020-11-21 12:01"

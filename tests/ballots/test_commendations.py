@@ -17,13 +17,13 @@ from tests.ballots.year_2020 import (
     initial_story,
     refusal,
 )
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 if TYPE_CHECKING:
     from thidua.contracts import EventData

@@ -27,6 +27,7 @@ from tests.ballots.year_2020 import (
     returned,
     submitted,
 )
+from tests.support.story import Story
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -35,7 +36,6 @@ from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import Story
 from thidua_server.rules.working_days import add_working_days
 
 QUALIFIED = b.DossierAppraised(unit="HGI", result="qualified")

@@ -21,10 +21,10 @@ from tests.ballots.officer_stories import (
 )
 from tests.ballots.remedies.stories import withdrawal
 from tests.ballots.year_2020 import CYCLE, MINISTRY, NEXT, initial_story
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 
 def test_the_deputy_acts_for_a_chair_whose_term_was_ended():

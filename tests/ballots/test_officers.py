@@ -24,11 +24,11 @@ from tests.ballots.year_2020 import (
     proposed,
     refusal,
 )
+from tests.support.story import Story
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 
 def carried(office: b.Office, unit: str, on: date = date(2020, 11, 21)) -> b.OfficerCarriedOver:

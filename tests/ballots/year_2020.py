@@ -12,6 +12,7 @@ from decimal import Decimal
 from typing import Final
 
 from services.ballots.domain import JUDGE, Cycle
+from tests.support.story import Story, told_once
 from tests.units import year_2020 as year
 from tests.units.year_2020 import CHAIR, CYCLE, MINISTRY, NAMES, UNITS
 from thidua.contracts import EventData
@@ -30,7 +31,6 @@ from thidua.contracts.rulebook import (
 )
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.refusals import Code
-from thidua.testing.story import Story, told_once
 
 NEXT: Final = "BVHTTDL/BGPB/2021"
 FLAG: Final = ("LCA", "LCH", "LSN")

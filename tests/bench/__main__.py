@@ -54,7 +54,7 @@ from tests.bench.voting import voted
 from tests.bench.watching import measure_watching
 from tests.bench.workbooks import workbook_read
 from tests.bench.years import years_held
-from thidua.testing.servers import postgres_server
+from tests.support.servers import postgres_server
 
 T = TypeVar("T")
 

@@ -10,8 +10,8 @@ import pytest
 from services.tools.backup.rotation import KEPT_EXTRAS
 from tests.bench.hall_backups import measure_hall_with_backup, waiting_halls
 from tests.bench.province_backups import measure_province
+from tests.support import waiting
 from tests.support.s3_server import S3Server
-from thidua.testing import waiting
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -20,7 +20,7 @@ from tests.bench.baseline import start_interpreter
 from tests.bench.serving import serving
 from tests.bench.starting import THIDUA
 from tests.bench.stored_evidence import wait_until_recorded
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

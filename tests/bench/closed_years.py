@@ -15,7 +15,7 @@ from services.tools.runtime.processes import ALL
 from tests.bench.long_logs import long_logs
 from tests.bench.measures import cpu_seconds
 from tests.bench.years import DESK, first_byte
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -27,7 +27,7 @@ from tests.bench.starting import THIDUA
 from tests.portal.features.workspace.office import ANSWERS
 from tests.portal.support.table_files import xlsx
 from tests.support.paths import ROOT
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import free_port
 
 FULL_SIZES = {"usual": (7, 30, 3), "large": (64, 300, 1)}

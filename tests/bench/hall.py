@@ -27,11 +27,11 @@ from tests.bench.serving import (
     wait_for_self_check,
 )
 from tests.deploy.proxies import PROCESSES, nginx
+from tests.support.waiting import until
 from tests.tools.scenarios.many_units import year_of
 from thidua.client.door_client import Publisher
 from thidua.contracts import ballots as b
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -20,7 +20,7 @@ from tests.bench.hall import SERVE_OPTIONS, hold_roll_call, prepare_hall, wait_f
 from tests.bench.hall_phones import TIMERS
 from tests.bench.serving import let_run, serving, site_url
 from tests.bench.stored_evidence import store_evidence, wait_until_recorded
-from thidua.testing.waiting import until, wait_until
+from tests.support.waiting import until, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator

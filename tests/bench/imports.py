@@ -15,9 +15,9 @@ from tests.bench.measures import cpu_seconds
 from tests.portal.screenshots import open_page
 from tests.portal.support.sitting import open_key
 from tests.portal.support.table_files import DOWN, xlsx
+from tests.support.waiting import wait_until
 from tests.tools.serve.running import AUTHORITY, IDENTITY, Served
 from thidua.signing import SigningKey
-from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -17,8 +17,8 @@ from tests.bench.door import post, publish, requests
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import bench, settled
 from tests.bench.years import PATIENCE, backed_up, on_disk, trimmed
+from tests.support.waiting import wait_until
 from thidua.clock import from_ms
-from thidua.testing.waiting import wait_until
 from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:

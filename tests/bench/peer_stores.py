@@ -22,9 +22,9 @@ from eventsourcing.utils import get_topic
 from psycopg.conninfo import conninfo_to_dict
 from psycopg.sql import SQL
 
+from tests.support.servers import ServerMissingError
 from thidua.contracts.envelope import read_envelope
 from thidua.signing import parse_jws
-from thidua.testing.servers import ServerMissingError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -29,12 +29,12 @@ from tests.bench.caretakers import run_as_operator, serving_with_backup
 from tests.bench.province import AUTHORITY, UNITS, play_province, province_scenario, unit_code
 from tests.bench.serving import let_run, site_url, tree_cpu_seconds
 from tests.bench.stored_evidence import store_evidence
+from tests.support.waiting import wait_until
 from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts.units import UnitRegisteredV2
 from thidua.deciding.genesis import first_entries
 from thidua.signing import Algorithm
-from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner
 from thidua_server.service.bucket import BucketAddress
 

@@ -32,9 +32,9 @@ from tests.bench.door import MOST_YEARS, post, requests
 from tests.bench.growing import Growth, Taken
 from tests.bench.load import ORIGIN
 from tests.bench.measures import bench, cpu_seconds, settled
+from tests.support.waiting import wait_until
 from thidua.audit.authentic import Authenticity
 from thidua.signing import SigningKey
-from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
 

@@ -35,7 +35,7 @@ from tests.deploy.stack import Stack
 from tests.deploy.steps import Steps
 from tests.deploy.upgrading import prove_upgrade
 from tests.deploy.year import SEED, prove_year
-from thidua.testing.servers import engine_answers
+from tests.support.servers import engine_answers
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 from tests.deploy.manual import DELETING_DATABASE, run_block, type_in
 from tests.deploy.proof import require
 from tests.deploy.registrar import registration
+from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient
 from thidua.client.receipts import check_receipt, parse_receipt
 from thidua.signing import Algorithm, VerifyingKey, parse_jws
-from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.deploy.stack import Stack

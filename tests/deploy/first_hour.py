@@ -13,7 +13,7 @@ from tests.deploy.checkout import FOLDER_SETTINGS, Checkout
 from tests.deploy.manual import BLOCK, ROOT
 from tests.deploy.proof import require
 from tests.deploy.stack import containers_of, get, run
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:

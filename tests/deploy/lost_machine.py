@@ -26,10 +26,10 @@ from tests.deploy.registrar import registration
 from tests.deploy.stack import DEPLOY, Stack, StackError, get, run
 from tests.door.evidence.files import pdf
 from tests.support.s3_server import S3Server
+from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import parse_jws
-from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

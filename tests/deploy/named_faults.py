@@ -18,8 +18,8 @@ from tests.deploy.registrar import registration
 from tests.deploy.stack import DEPLOY, IN_VOLUMES, StackError, run
 from tests.deploy.witness_of_two_keys import PORT
 from tests.faults.containers import PAUSE
+from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient, DoorUnreachableError
-from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import NoteKey
 from thidua.tlog.policy import Policy, write_policy
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from tests.deploy.checkout import COMPOSE, Checkout
 from tests.deploy.manual import TLS, commands, find_command
 from tests.deploy.proof import require
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:

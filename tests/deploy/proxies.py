@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.runtime.proxy import serve_proxy
 from tests.deploy.stack import DEPLOY
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:

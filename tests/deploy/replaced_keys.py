@@ -17,9 +17,9 @@ from tests.deploy.proof import require
 from tests.deploy.registrar import register
 from tests.deploy.stack import StackError
 from tests.support.s3_server import S3Server
+from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.key_request import KeyRequest
-from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.deploy.stack import Stack

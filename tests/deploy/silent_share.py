@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from tests.deploy.proof import require
 from tests.deploy.registrar import register
 from tests.deploy.stack import DEPLOY, run
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 
 def prove_silent_share(stack, steps):

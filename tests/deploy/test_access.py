@@ -33,12 +33,12 @@ from services.tools.operations.stores.redis_connection import (
 from tests.deploy.rights import known_rights
 from tests.door.direct import grant_direct_access, sign_appointment, wait_until_recorded
 from tests.door.stack import APPS, AUTHORITY, REAL, DoorStack, running_app
+from tests.support.servers import own_redis, redis_binary
 from thidua.cli.app import main
 from thidua.client.door_client import Publisher
 from thidua.clock import parse_rfc3339, to_ms
 from thidua.log import Names
 from thidua.log.entry import write_recorded
-from thidua.testing.servers import own_redis, redis_binary
 from thidua_server.service.app import ServiceSettings
 from thidua_server.service.stream_reader import new_client
 
@@ -48,8 +48,8 @@ if TYPE_CHECKING:
 
     from typer.testing import Result
 
+    from tests.support.servers import Generation
     from thidua.deciding.genesis import Founding
-    from thidua.testing.servers import Generation
     from thidua_server.service.embedded_redis import RedisServer
 
 NAMES: Final = Names()

@@ -16,7 +16,7 @@ from services.reporting.snapshot import read_snapshot
 from services.tools.operations.provisioning.postgres_roles import create_roles_sql
 from services.tools.scenarios.demo import SEED
 from tests.support.played import played
-from thidua.testing.servers import own_postgres
+from tests.support.servers import own_postgres
 from thidua_server.service.store_faults import StoreRefusedError
 
 pytestmark = pytest.mark.postgres

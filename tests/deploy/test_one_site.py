@@ -13,7 +13,7 @@ import pytest
 from services.routing import PROXY, ROUTES, nginx_map, process_for_path
 from services.tools.runtime.proxy import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:

@@ -25,9 +25,9 @@ from services.tools.operations.provisioning.redis_users import (
 )
 from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from tests.deploy.rights import known_rights
+from tests.support.servers import own_redis
 from thidua.log import Names
 from thidua.signing import SigningKey
-from thidua.testing.servers import own_redis
 from thidua_server.redis_log.entry_index import EntryIndex, Place
 
 if TYPE_CHECKING:

@@ -23,8 +23,8 @@ from services.tools.operations.stores.store_address import (
 )
 from tests.deploy.rights import known_rights
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import until, wait_until
+from tests.support.servers import own_redis
+from tests.support.waiting import until, wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.store_faults import StoreFault, fault_of
 from thidua_server.service.stream_reader import Follower, new_broker, new_client

@@ -25,13 +25,13 @@ from tests.archive.growing_log import adjustment, growing_log
 from tests.docs.markdown_pages import blocks
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import year_2020
+from tests.support.servers import own_redis, redis_binary
+from tests.support.waiting import until, wait_until
 from thidua.cli import events
 from thidua.client.feed import Feed, FeedFilter
 from thidua.event_stream import EventStream
 from thidua.log import Names
 from thidua.subscriber import GroupLostError
-from thidua.testing.servers import own_redis, redis_binary
-from thidua.testing.waiting import until, wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.stream_reader import new_client
 

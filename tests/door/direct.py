@@ -6,8 +6,8 @@ import json
 from typing import TYPE_CHECKING, Any, Final
 
 from tests.door.stack import AUTHORITY, KEY_REGISTERED, NAMES, UNIT_REGISTERED
+from tests.support.waiting import until
 from thidua.signing import Algorithm, parse_jws
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from tests.door.stack import DoorStack

@@ -21,14 +21,14 @@ from services.pledges.app import create_app as pledges_app
 from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
 from services.tools.scenarios.format import read_scenario
 from services.units.app import create_app as units_app
+from tests.support.servers import own_redis
+from tests.support.waiting import PATIENCE
 from thidua.client.door_client import Publisher
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import SERVICES, service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.log import Entry, Names
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import PATIENCE
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
 

@@ -28,9 +28,9 @@ from tests.door.direct import (
     wait_until_recorded,
 )
 from tests.door.stack import NAMES, REAL, DoorStack, running_service, running_stack
+from tests.support.waiting import until
 from thidua.refusals import Code
 from thidua.signing import parse_jws
-from thidua.testing.waiting import until
 from thidua_server.redis_log.redis_log import RedisLog
 
 if TYPE_CHECKING:

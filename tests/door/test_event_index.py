@@ -13,10 +13,10 @@ from services.door.event_index import EventIndex, IndexedEvent
 from services.door.log_reader import PAGE, LogReader
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from tests.door.stack import AUTHORITY, NAMES, DoorStack
+from tests.support.waiting import PATIENCE, until
 from thidua.client.receipts import hash_in
 from thidua.log import read_entry
 from thidua.signing import parse_jws
-from thidua.testing.waiting import PATIENCE, until
 from thidua_server.redis_log.entry_index import EntryIndex
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.indexing import complete

@@ -11,9 +11,9 @@ import pytest_asyncio
 from tests.door.bad_input import ROWS, Row, authority
 from tests.door.direct import add
 from tests.door.stack import AUTHORITY, CYCLE, KEY_REGISTERED, NAMES, REPORT, DoorStack
+from tests.support.waiting import until
 from thidua.refusals import CATALOGUE, Code, Stage
 from thidua.signing import Algorithm, parse_jws
-from thidua.testing.waiting import until
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

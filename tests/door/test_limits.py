@@ -21,10 +21,10 @@ from services.door.limits import (
 )
 from services.door.settings import DoorSettings
 from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, running_stack
+from tests.support.waiting import until
 from thidua.errors import SettingsError
 from thidua.refusals import CATALOGUE, Code
 from thidua.signing import Algorithm
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -26,8 +26,8 @@ from schemathesis.specs.openapi.checks import (
 
 from tests.door.openapi_document import GOLDEN, document, document_text
 from tests.door.stack import AUTHORITY, DoorStack
+from tests.support.waiting import PATIENCE, until
 from thidua.refusals import CATALOGUE, Stage
-from thidua.testing.waiting import PATIENCE, until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:

@@ -9,8 +9,8 @@ import pytest_asyncio
 from redis.exceptions import RedisError
 
 from tests.door.stack import AUTHORITY, REAL, DoorStack, running_stack
+from tests.support.waiting import until
 from thidua.signing import parse_jws
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

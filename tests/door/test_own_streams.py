@@ -19,9 +19,9 @@ from tests.door.stack import (
     DoorStack,
     running_app,
 )
+from tests.support.waiting import until
 from thidua.signing import event_hash, parse_jws
 from thidua.signing.keys import Algorithm
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from thidua.client.door_client import Publisher

@@ -8,10 +8,10 @@ import pytest
 import pytest_asyncio
 
 from tests.door.stack import AUTHORITY, KEY_REGISTERED, REAL, DoorStack, running_stack
+from tests.support.waiting import until
 from thidua.client.receipts import DOOR_KID, check_receipt, door_key, parse_receipt
 from thidua.errors import SignatureError
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -19,12 +19,12 @@ from tests.door.stack import (
     payload_of,
     running_service,
 )
+from tests.support.waiting import until
 from thidua.client.receipts import entry_hash
 from thidua.client.validation import form_faults
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import EMPTY_HASH, event_hash, parse_jws, sign
 from thidua.signing.keys import Algorithm
-from thidua.testing.waiting import until
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -11,11 +11,11 @@ from services.door.log_reader import LogReader
 from services.tools.operations.redis_access import RedisAccessManager, ReplicasNotChangedError
 from tests.audit.signed_log import ORIGIN, signed_log
 from tests.support.sentinels import replicated_redis
+from tests.support.servers import own_redis, redis_binary
+from tests.support.waiting import until
 from thidua.client.receipts import hash_in
 from thidua.log import Names
 from thidua.refusals import Code
-from thidua.testing.servers import own_redis, redis_binary
-from thidua.testing.waiting import until
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.redis_log.replication import NotReplicatedError, ReplicatedRedis
 from thidua_server.service.stream_reader import new_client

@@ -13,9 +13,9 @@ import pytest_asyncio
 import uvicorn
 
 from tests.door.stack import AUTHORITY, REAL, WAIT, DoorStack, running_stack
+from tests.support.waiting import PATIENCE, until
 from thidua.refusals import Code
 from thidua.refusals import problem as known_problem
-from thidua.testing.waiting import PATIENCE, until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.http_heads import HeadsInTime
 

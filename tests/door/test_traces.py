@@ -18,10 +18,10 @@ from tests.door.stack import (
     payload_of,
     running_stack,
 )
+from tests.support.waiting import until
 from tests.system.collector import Collector, Span, a_collector
 from thidua.log import Names
 from thidua.signing.keys import Algorithm
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

@@ -9,9 +9,9 @@ from typing import Any
 import uvicorn
 
 from tests.door.stack import AUTHORITY, KEY_REGISTERED, DoorStack
+from tests.support.waiting import PATIENCE, until
 from thidua.client.door_client import Publisher
 from thidua.signing import Algorithm
-from thidua.testing.waiting import PATIENCE, until
 
 
 @asynccontextmanager

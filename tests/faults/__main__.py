@@ -34,8 +34,8 @@ from tests.faults.cases import CASES
 from tests.faults.long_form import play_round
 from tests.faults.running import Run
 from tests.faults.tape import initialise_log, record, system, with_access
+from tests.support.servers import engine_answers
 from tests.support.trust_store import load_authorities_on_demand
-from thidua.testing.servers import engine_answers
 
 if TYPE_CHECKING:
     from tests.faults.running import Result

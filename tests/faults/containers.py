@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Final
 import httpx
 
 from tests.deploy.stack import IN_VOLUMES, OURS, STORES, Stack, StackError, run
+from tests.support.waiting import wait_until
 from thidua.contracts import SERVICES
-from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from tests.faults.tape import Tape

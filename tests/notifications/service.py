@@ -10,7 +10,7 @@ from services.notifications.letters import Site
 from services.notifications.mailer import Mailer
 from services.notifications.outbox import Outbox
 from services.notifications.store import Store
-from thidua.testing.story import local
+from tests.support.story import local
 
 QUIET = timedelta(minutes=2)
 SITE = "https://so.example.vn"

@@ -22,8 +22,8 @@ from tests.deploy.rights import known_rights
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, webhook_receiver
 from tests.reporting.year import UNITS
 from tests.support.paths import SEED
+from tests.support.waiting import wait_until
 from thidua.log import Names
-from thidua.testing.waiting import wait_until
 from thidua_server.service.embedded_redis import RedisServer
 
 pytestmark = pytest.mark.system

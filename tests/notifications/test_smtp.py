@@ -22,10 +22,10 @@ from services.notifications.smtp import (
 )
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server
 from tests.reporting.entries import MINISTRY
+from tests.support.story import local
+from tests.support.waiting import wait_until
 from thidua.contracts import units as u
 from thidua.errors import SettingsError
-from thidua.testing.story import local
-from thidua.testing.waiting import wait_until
 from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.real_clock

@@ -8,6 +8,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Final
 
 from services.pledges.domain import JUDGE, Cycle
+from tests.support.story import Story, local, told_once
 from tests.units import year_2020 as year
 from tests.units.scenarios import assert_refused, joined, log_opened
 from thidua.contracts import ballots as b
@@ -17,7 +18,6 @@ from thidua.contracts import upcast
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.deciding.offers import Offer, offers
-from thidua.testing.story import Story, local, told_once
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

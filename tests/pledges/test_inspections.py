@@ -9,11 +9,11 @@ import pytest
 from services.pledges.domain import JUDGE, Cycle
 from tests.pledges.inspection_events import FOUND, LACK, MENDED, PLAN
 from tests.pledges.scenarios import CHAIR, accept, assert_refused, offered, opened_year, withdrawal
+from tests.support.story import Story, local
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import Offer, offers
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 
 def planned() -> Story[Cycle]:

@@ -24,10 +24,10 @@ from tests.pledges.scenarios import (
     signed,
     whole_year,
 )
+from tests.support.story import Story, local
 from tests.units import year_2020 as year
 from thidua.contracts import pledges as p
 from thidua.deciding import Recorded
-from thidua.testing.story import Story, local
 
 if TYPE_CHECKING:
     from services.pledges.domain import Cycle

@@ -5,11 +5,11 @@ from __future__ import annotations
 from services.pledges.domain import JUDGE, Cycle
 from tests.pledges.movement_events import DAY, HOMESTAY, LEARNED, NOTED
 from tests.pledges.scenarios import CHAIR, accept, assert_refused, opened_year, withdrawal
+from tests.support.story import Story, local
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 
 def reported() -> Story[Cycle]:

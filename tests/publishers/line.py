@@ -11,7 +11,7 @@ from collections import Counter
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Final
 
-from thidua.testing.waiting import PATIENCE
+from tests.support.waiting import PATIENCE
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:

@@ -34,13 +34,13 @@ from tests.publishers.samples import APPOINTED, appointed
 from tests.publishers.whole_site import CYCLE, members_only_site
 from tests.support.clock import LAST_YEAR
 from tests.support.command_tree import commands, options
+from tests.support.waiting import wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.audit import download
 from thidua.cli import app, evidence, join
 from thidua.client.key_request import KeyRequest
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import wait_until
 from thidua.tlog import prints
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua_server.service.embedded_redis import free_port

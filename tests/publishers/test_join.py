@@ -16,6 +16,7 @@ from starlette.responses import PlainTextResponse, RedirectResponse
 import thidua
 from services.tools.runtime.proxy import serve_proxy
 from tests.publishers.whole_site import CYCLE, WholeSite, members_only_site
+from tests.support.waiting import wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN
 from thidua.cli import app, join
 from thidua.client.identity import find_identity
@@ -23,7 +24,6 @@ from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import KeyRegisteredV2
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import wait_until
 from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.system

@@ -4,9 +4,9 @@ import pytest
 from typer.testing import CliRunner
 
 import thidua
+from tests.support.waiting import wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.cli import outbox
-from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system
 

@@ -6,11 +6,11 @@ import httpx
 
 from services.tools.scenarios.format import read_scenario
 from tests.support.paths import SEED
+from tests.support.waiting import wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.client.invitation import Link
 from thidua.client.invitation_link import InvitationLink
 from thidua.signing import possession_proof
-from thidua.testing.waiting import wait_until
 
 CYCLE = f"{AUTHORITY}/BGPB/2021"
 FOUNDING = ("cluster-formed", "unit-registered", "membership-started", "regulation-issued")

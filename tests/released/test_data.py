@@ -22,6 +22,8 @@ from tests.released.links import media_type
 from tests.released.listings import read_listing
 from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
 from tests.support.clock import real_now
+from tests.support.servers import own_redis, redis_binary
+from tests.support.waiting import wait_until
 from tests.tools.backup.houses import restored
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.identity import read_key
@@ -33,8 +35,6 @@ from thidua.custody.trustee import TrusteeDesk
 from thidua.custody.voter import VoterDesk
 from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.signing import Algorithm, SigningKey, possession_proof
-from thidua.testing.servers import own_redis, redis_binary
-from thidua.testing.waiting import wait_until
 from thidua.tlog.policy import read_policy
 from thidua.voting.election import read_election
 from thidua.voting.group import BELENIOS_2048

@@ -14,10 +14,10 @@ from services.notifications.outbox import Outbox
 from services.notifications.store import Store, addresses, endpoints, mails
 from services.tools.backup.commit_point_commands import app as commit_point_commands
 from tests.released.opened import releases_with, unpacked
+from tests.support.servers import own_redis
 from tests.tools.backup.houses import RUN, restored
 from tests.tools.serve.running import Served
 from thidua.clock import from_ms
-from thidua.testing.servers import own_redis
 
 WITHOUT_STORED_MODE = "0.3.0"
 """Later releases store the access mode with the keys, so a restore never has to assume it."""

@@ -6,12 +6,12 @@ import json
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from tests.support.story import local
 from thidua.clock import format_instant, to_ms
 from thidua.contracts import service_of
 from thidua.log import write_recorded, write_refused, write_schema_refusal
 from thidua.signing import EMPTY_HASH, event_hash
 from thidua.signing.base64url import encode_base64url
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -11,7 +11,7 @@ from sqlalchemy.exc import DBAPIError
 from services.reporting.database import open_engine, write_transaction
 from services.reporting.projections.log.timeline import TIMELINE
 from services.reporting.projector import DatabaseUnavailableError, Projector
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.store_faults import StoreRefusedError
 
 if TYPE_CHECKING:

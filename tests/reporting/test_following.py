@@ -36,10 +36,10 @@ from services.reporting.projector import (
 from services.reporting.snapshot import read_snapshot
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import founding, year_2020
+from tests.support.story import local
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
 from thidua.errors import LogCorruptError
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -43,11 +43,11 @@ from tests.reporting import secret_ballot
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries, unit
 from tests.reporting.year import CHAIR, FLAG, PRAISE, UNITS, founding, rulebook, spring, year_2020
 from tests.reporting.year import ranking as ranked
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import EvidenceV2
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -19,8 +19,8 @@ from services.reporting.projector import Projector
 from services.reporting.rebuild import NoPreviousGenerationError, rebuild, roll_back_generation
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from tests.reporting.entries import CYCLE, NEXT
+from tests.support.story import local
 from thidua.errors import LogCorruptError
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -7,6 +7,7 @@ from datetime import date, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from tests.rules.short_year import initial_cluster
+from tests.support.story import local
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -15,7 +16,6 @@ from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded, Refused
 from thidua.deciding.registry import Registry, local_day
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
+from tests.support.story import local
 from thidua.clock import local_day
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

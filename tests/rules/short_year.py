@@ -7,6 +7,7 @@ from datetime import date, timedelta
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
+from tests.support.story import local
 from tests.system.together import SERVICES, Together
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
@@ -22,7 +23,6 @@ from thidua.contracts.rulebook import (
     VotingRules,
 )
 from thidua.deciding.judge_versions import NEWEST
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -6,11 +6,11 @@ from datetime import timedelta
 import pytest
 
 from tests.rules.recording import MARCH, MINISTRY, NOW, PAPER, UNITS, granted_year, send
+from tests.support.story import local
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.deciding.key_offices import units_in_year
-from thidua.testing.story import local
 
 OLD = "BVHTTDL/cu"
 NEW = "BVHTTDL/moi"

@@ -6,6 +6,7 @@ import pytest
 
 from tests.ballots import conference_2020 as conference
 from tests.pledges import scenarios as pledges
+from tests.support.story import local
 from tests.units import scenarios as units
 from tests.units import year_2020 as year
 from tests.units.periods import by_quarters
@@ -16,7 +17,6 @@ from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.refusals import Code, problem
-from thidua.testing.story import local
 
 LCA = "/units/LCA"
 EARLIER, CLERK, LATER, DELIVERY = (f"2020-10-{day} 09:00" for day in (20, 21, 22, 23))

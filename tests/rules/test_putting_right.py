@@ -28,13 +28,13 @@ from tests.rules.recording import (  # noqa: F401 - the fixtures
     store_scan,
     withdrawal,
 )
+from tests.support.story import local
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.testing.story import local
 
 # ruff: noqa: F811 - arguments that name the imported fixtures
 

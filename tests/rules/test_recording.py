@@ -29,6 +29,7 @@ from tests.rules.recording import (
     store_scan,
     withdrawal,
 )
+from tests.support.story import local
 from tests.units import year_2020 as year
 from thidua.contracts import CONTRACTS, event_of
 from thidua.contracts import ballots as b
@@ -37,7 +38,6 @@ from thidua.contracts import recording as r
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
-from thidua.testing.story import local
 
 __all__ = ["log", "scored"]
 

@@ -16,6 +16,7 @@ from tests.portal.support.story_pages import fetch
 from tests.rules import short_year
 from tests.rules.outdated import AT, CHAIR, YEAR, correct, marks, withdraw
 from tests.rules.short_year import CODES, CONFERENCE, NUMBERS
+from tests.support.story import local
 from tests.system.together import SERVICES
 from tests.units import year_2020 as year
 from tests.units.year_2020 import CLUSTER, CYCLE, MINISTRY
@@ -28,7 +29,6 @@ from thidua.contracts.base import Share
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.rulebook import Deadlines, TieRule
 from thidua.deciding import Recorded, Refused
-from thidua.testing.story import local
 from thidua_server.rules.awards import reward_amount
 from thidua_server.rules.opaque_state import OpaqueState
 

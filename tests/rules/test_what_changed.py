@@ -21,6 +21,7 @@ from tests.pledges import movement_events as examples
 from tests.pledges import scenarios as pledges
 from tests.pledges.pledge import over_years
 from tests.shared import counting_service as loop
+from tests.support.story import Story, local
 from tests.units import classes
 from tests.units import scenarios as scores
 from tests.units import year_2020 as year
@@ -36,7 +37,6 @@ from thidua.contracts.registry import taken_by
 from thidua.contracts.rulebook import CriterionV2, Question, ScoringTableV2, TieRuleV2
 from thidua.deciding import Recorded
 from thidua.deciding.judge_versions import CHANGES
-from thidua.testing.story import Story, local
 
 if TYPE_CHECKING:
     from collections.abc import Callable

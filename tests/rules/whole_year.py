@@ -12,6 +12,7 @@ from tests.ballots.year_2020 import REWARDS, SHA256, completed, returned, submit
 from tests.pledges.scenarios import draft, target
 from tests.rules.any_vote import attendance, vote
 from tests.rules.disturbed_year import AWAY, CONFERENCE, Cluster
+from tests.support.story import local
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -26,7 +27,6 @@ from thidua.contracts.rulebook import (
     VotingRules,
 )
 from thidua.deciding.registry import heirs
-from thidua.testing.story import local
 
 HALF: Final = Share(num=1, den=2, op="more-than")
 MATTERS: Final = ("co-bo", "chair", "deputy")

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
+from tests.support.memory_log import MemoryLog
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
 from thidua.contracts import Event
@@ -21,7 +22,6 @@ from thidua.deciding.genesis import Founding, first_entries
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.log_index import ChainHead, id_key
 from thidua.log import AppendRequest, FirstEntries, read_entry, write_recorded
-from thidua.log.memory import MemoryLog
 from thidua.refusals import Code
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof, sign
 from thidua_server.service.loop import DecisionLoop

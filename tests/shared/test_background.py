@@ -8,7 +8,7 @@ import pytest
 import structlog
 from structlog.testing import capture_logs
 
-from thidua.testing.waiting import until
+from tests.support.waiting import until
 from thidua_server.service import logs
 from thidua_server.service.background import (
     ACTIVE_SECONDS,

@@ -8,9 +8,9 @@ import pytest
 from faststream.redis import RedisBroker, StreamSub, TestRedisBroker
 
 from tests.support.in_memory_streams import broker_with_entries, log_entry
+from tests.support.waiting import until
 from thidua.deciding.batch import InboxItem
 from thidua.errors import GateClosedError
-from thidua.testing.waiting import until
 from thidua_server.service.decoders import (
     InboxBatch,
     decode_inbox,

@@ -15,9 +15,9 @@ from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.operations.health.assessment import HealthSnapshot, assess_health
 from services.tools.operations.status import parse_metrics
+from tests.support.waiting import wait_until
 from thidua.errors import SettingsError
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.metrics import Figures
 from thidua_server.service.optional_settings import FEATURES, create_without_invalid_features

@@ -7,8 +7,8 @@ from contextlib import asynccontextmanager
 from itertools import count
 from typing import TYPE_CHECKING
 
-from thidua.log.memory import MemoryLog
-from thidua.testing.waiting import until
+from tests.support.memory_log import MemoryLog
+from tests.support.waiting import until
 from thidua_server.service.progress import TELL_EVERY, ProgressReporter
 from thidua_server.service.tasks import ended
 

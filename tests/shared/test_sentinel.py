@@ -8,8 +8,8 @@ from redis.asyncio import Redis
 from redis.exceptions import ConnectionError as RedisConnectionError
 
 from tests.support.sentinels import SENTINEL_PASSWORD, replicated_redis
+from tests.support.waiting import until
 from thidua.log import Admission, Admitted, Names
-from thidua.testing.waiting import until
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.redis_log.replication import NotReplicatedError
 from thidua_server.service.sentinel import SentinelUrl, SentinelUrlError, is_sentinel_url

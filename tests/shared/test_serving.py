@@ -8,9 +8,9 @@ import pytest
 from redis.exceptions import ConnectionError as RedisConnectionError
 
 from services.units.domain import JUDGE
+from tests.support.memory_log import MemoryLog
 from thidua.deciding.batch import Signer
 from thidua.log import Admission, Admitted, Names
-from thidua.log.memory import MemoryLog
 from thidua.signing import Algorithm, SigningKey
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.app import StreamHandlers

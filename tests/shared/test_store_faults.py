@@ -9,8 +9,8 @@ import psycopg
 import pytest
 import redis
 
+from tests.support.servers import own_redis
 from thidua.log import Names
-from thidua.testing.servers import own_redis
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of

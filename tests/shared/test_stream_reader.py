@@ -12,9 +12,9 @@ from urllib.parse import urlsplit
 import pytest
 import structlog
 
+from tests.support.servers import own_redis
+from tests.support.waiting import until
 from thidua.errors import GateClosedError, LogShrunkError
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import until
 from thidua_server.service import stream_reader
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.stream_reader import SEVERAL, Follower, new_broker, new_client

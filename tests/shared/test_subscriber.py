@@ -11,13 +11,13 @@ import typer
 from typer.testing import CliRunner
 
 import thidua
+from tests.support.waiting import until
 from thidua import subscriber
 from thidua.cli import events
 from thidua.cli import follow as follow_module
 from thidua.cli import pipe as pipe_module
 from thidua.client.cursor_file import CursorFile
 from thidua.client.feed import Feed, HistoryLostError
-from thidua.testing.waiting import until
 
 REPORT = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")
 

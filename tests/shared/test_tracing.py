@@ -22,9 +22,9 @@ from tests.shared.counting_service import (
     a_desk,
     made_of,
 )
+from tests.support.memory_log import MemoryLog
 from thidua.clock import to_ms
 from thidua.contracts.units import CycleClosed
-from thidua.log.memory import MemoryLog
 from thidua.signing import parse_jws
 from thidua_server.service import tracing as tracing_module
 from thidua_server.service.embedded_redis import LOOPBACK, free_port

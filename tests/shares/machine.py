@@ -17,9 +17,9 @@ from services.tools.operations.provisioning.secrets_folder import APPLICATION_UI
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import operator_environment
 from tests.support.paths import ROOT
+from tests.support.waiting import PATIENCE
 from tests.tools.serve import running
 from tests.tools.serve.running import Served
-from thidua.testing.waiting import PATIENCE
 
 LAYOUTS = ("serve", "compose")
 PROGRAM = running.THIDUA

@@ -11,9 +11,9 @@ from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.backup.retention import BackupName
 from services.tools.caretaker.backup_state import WORK_FOLDER
 from tests.notifications.receivers import webhook_receiver
+from tests.support import waiting
 from tests.tools.serve.recovery import record_new_unit, root_publisher
 from tests.tools.serve.running import IDENTITY, Served, entry, succeeded
-from thidua.testing import waiting
 
 BACKUPS = 5
 ALERT_SECONDS = 300

@@ -9,10 +9,10 @@ from pydantic import SecretStr
 
 from services.ballots.page.routes import BallotsSettings
 from services.tools.scenarios.format import read_scenario
+from tests.support.memory_log import MemoryLog
 from tests.support.paths import THREE
 from tests.support.played import play, with_lines
 from thidua.clock import to_ms
-from thidua.log.memory import MemoryLog
 
 
 class AsStreamEntry(BaseMiddleware):

@@ -16,7 +16,7 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from botocore.session import Session
 
-from thidua.testing.servers import ServerMissingError
+from tests.support.servers import ServerMissingError
 from thidua_server.service.embedded_redis import LOOPBACK, START_SECONDS, NotStartedError, free_port
 
 BUCKET = "thidua"

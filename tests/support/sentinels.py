@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import redis
 
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, RedisServer, free_port
 
 SENTINEL_PASSWORD = "s+cret"

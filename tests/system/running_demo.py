@@ -10,7 +10,7 @@ from pathlib import Path
 
 import httpx
 
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 ENVIRONMENT = os.environ | {
     "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"

@@ -11,13 +11,13 @@ import pytest
 from typer.testing import CliRunner
 
 from services.tools.scenarios.sandbox import Sandbox, sandbox
+from tests.support.waiting import PATIENCE, wait_until
 from tests.system.three_units import until
 from thidua.cli.app import app
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.evidence import EvidenceFileError, sha256_of
 from thidua.client.uploads import EvidenceClient, NotTakenError
 from thidua.signing import parse_jws
-from thidua.testing.waiting import PATIENCE, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

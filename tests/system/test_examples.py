@@ -14,10 +14,10 @@ import pytest
 import redis
 
 from tests.support.paths import PUBLISHING_PAGE
+from tests.support.waiting import wait_until
 from tests.system.running_demo import ENVIRONMENT, run, running_demo
 from thidua.client.feed import Feed
 from thidua.log import Names
-from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system
 

@@ -20,10 +20,10 @@ from services.archive.store import SealedLog
 from services.reporting.database import open_engine
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.empty_read_models import start_projector
+from tests.support.servers import own_redis
+from tests.support.waiting import wait_until
 from thidua.client.type_names import full_type
 from thidua.log import Names
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import wait_until
 from thidua_server.service.stream_reader import new_client
 
 pytestmark = [pytest.mark.system, pytest.mark.redis]

@@ -20,9 +20,9 @@ from services.tools.scenarios.format import read_scenario
 from tests.faults.running import OK, readiness
 from tests.faults.tape import initialise_log, system
 from tests.support.paths import THREE
+from tests.support.waiting import PATIENCE, wait_until
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.log import Names
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua_server.service.http_server import LAST_SECONDS, NOT_IN_TIME, STOP_SECONDS
 
 if TYPE_CHECKING:

@@ -8,10 +8,10 @@ import pytest
 
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import sandbox
+from tests.support.waiting import judged
 from tests.system.three_units import says, until
 from thidua.client.door_client import DoorClient, Reply
 from thidua.clock import parse_rfc3339
-from thidua.testing.waiting import judged
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

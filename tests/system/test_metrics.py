@@ -24,9 +24,9 @@ from services.tools.operations.status import (
 )
 from services.units.app import create_app as units_app
 from tests.door.stack import AUTHORITY, REAL, UNIT_REGISTERED, DoorStack, running_app, running_stack
+from tests.support.waiting import until
 from thidua.client.door_client import Publisher
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import until
 from thidua_server.service.app import ServiceSettings
 
 if TYPE_CHECKING:

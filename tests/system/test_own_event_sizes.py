@@ -16,6 +16,7 @@ from services.units.domain.registry.clusters import MAX_MEMBERS
 from services.units.domain.rulebook.adoption import MAX_GROUPS
 from services.units.domain.scoring.ranking import is_publishable
 from tests.ballots import year_2020 as year
+from tests.support.story import Story
 from thidua.contracts import CONTRACTS, EventData, Role, event_of
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -28,7 +29,6 @@ from thidua.deciding.derived_events import MOST_DATA_BYTES, derived_payload, fit
 from thidua.deciding.log_index import ChainHead
 from thidua.log.entry import MAX_ENTRY_BYTES, write_recorded
 from thidua.signing import Algorithm, SigningKey, sign
-from thidua.testing.story import Story
 from thidua.voting import setup
 from thidua.voting.group import BELENIOS_2048
 

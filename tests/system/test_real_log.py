@@ -11,10 +11,10 @@ import pytest
 from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
 from tests.support.clock import real_now, this_year
+from tests.support.waiting import judged, wait_until
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
 from thidua.signing import Algorithm, SigningKey, possession_proof
-from thidua.testing.waiting import judged, wait_until
 from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:

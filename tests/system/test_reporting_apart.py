@@ -14,7 +14,7 @@ from services.tools.runtime.processes import APART, System
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from tests.support.paths import THREE
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:

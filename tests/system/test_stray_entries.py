@@ -14,10 +14,10 @@ from services.tools.operations.health.assessment import HealthSnapshot, assess_h
 from services.tools.operations.log.log_commands import app
 from services.tools.scenarios.log_reading import read_entries
 from tests.docs.markdown_pages import ROOT, text
+from tests.support.waiting import judged, wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names
-from thidua.testing.waiting import judged, wait_until
 from thidua_server.service.commit_point import CommitPoint
 
 pytestmark = pytest.mark.system

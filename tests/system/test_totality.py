@@ -14,6 +14,7 @@ from hypothesis import strategies as st
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
 from tests.pledges import scenarios as pledging
+from tests.support.story import Story
 from tests.units import scenarios as reporting
 from tests.units import year_2020 as year
 from tests.units.any_events import any_correction, any_data
@@ -23,7 +24,6 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.offers import offers
 from thidua.refusals import CATALOGUE
-from thidua.testing.story import Story
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -10,13 +10,13 @@ from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
 from tests.pledges.scenarios import draft, signed
+from tests.support.story import Story, local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.registry import service_of
 from thidua.deciding import Judge, Judgement, Recorded
-from thidua.testing.story import Story, local
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable

@@ -7,7 +7,7 @@ import httpx
 
 from services.tools.runtime import connection_pool
 from services.tools.runtime.connection_pool import ConnectionStack
-from thidua.testing.waiting import until
+from tests.support.waiting import until
 from thidua_server.service.embedded_redis import LOOPBACK
 
 

@@ -12,7 +12,7 @@ from thidua.contracts.organisation import Organisation, Period
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle
-    from thidua.testing.story import Story
+    from tests.support.story import Story
 
 FIRST = Period(code="quy-1", name_vi="Quý I", last_month=3, days=10)
 

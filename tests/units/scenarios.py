@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 
 from services.units.domain import JUDGE, Cycle
 from services.units.queries import standings
+from tests.support.story import Story, told_once
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.judge_versions import NEWEST
-from thidua.testing.story import Story, told_once
 from thidua_server.rules.opaque_state import OpaqueState
 
 if TYPE_CHECKING:

@@ -8,6 +8,7 @@ from typing import Final
 import pytest
 
 from services.units.domain import JUDGE, Cycle
+from tests.support.story import Story, local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.classes import CLASSES, EARLY, FIRST, LAST, SECOND
@@ -16,7 +17,6 @@ from thidua.contracts import classes as c
 from thidua.contracts import units as u
 from thidua.deciding.offers import Offer, offers
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 LATE: Final = "2020-11-14 09:00"
 CLASSED: Final = c.UnitClassed(

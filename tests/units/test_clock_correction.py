@@ -2,6 +2,7 @@
 
 from datetime import timedelta
 
+from tests.support.story import local
 from tests.units.scenarios import assert_refused, initial_scenario
 from tests.units.year_2020 import MINISTRY
 from thidua.clock import to_ms
@@ -10,7 +11,6 @@ from thidua.deciding import Recorded
 from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.log_control import check_log_control_event
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 RIGHT, WRONG = local("2020-03-01 08:00"), local("2031-01-01 08:00")
 CORRECTION = u.ClockCorrected(reason="Đồng hồ máy chủ chạy sai")

@@ -9,6 +9,7 @@ from decimal import Decimal
 import pytest
 
 from services.tools.scenarios.sandbox import JUDGES
+from tests.support.story import Story
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import (
@@ -26,7 +27,6 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 AT = "2020-11-23 09:00"
 REOPEN_FIRST = "scoring reopened by the authority"

@@ -6,6 +6,7 @@ from datetime import date
 
 import pytest
 
+from tests.support.story import local
 from tests.units import year_2020 as year
 from tests.units.periods import FIRST, by_quarters
 from tests.units.scenarios import accept, assert_refused
@@ -15,7 +16,6 @@ from thidua.contracts.organisation import Organisation
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 AT = "2020-04-03 08:00"
 

@@ -16,7 +16,7 @@ from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle
-    from thidua.testing.story import Story
+    from tests.support.story import Story
 
 AT = "2020-11-22 08:00"
 OF_DELEGATE, OF_COUNTER = "d" * 64, "c" * 64

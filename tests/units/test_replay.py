@@ -6,12 +6,12 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, get_args
 
 from services.units.domain import JUDGE
+from tests.support.story import Story
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.deciding import Recorded
-from thidua.testing.story import Story
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle

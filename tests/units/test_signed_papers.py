@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from services.units.domain.evidence import MAX_DOCUMENT_OFFERS
+from tests.support.story import local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 AT = "2021-03-01 08:00"
 SCAN, BETTER_SCAN = "ab" * 32, "cd" * 32

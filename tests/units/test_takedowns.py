@@ -1,12 +1,12 @@
 """Withholding text, taking down files, and the store's tombstones."""
 
+from tests.support.story import local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scoring.evidence_files import AT, STORE, file
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
-from thidua.testing.story import local
 
 REASON = "Có thông tin cá nhân"
 

@@ -1,4 +1,4 @@
-"""Test helpers: a client and events for a program's unit tests and, in the submodules, stories and servers for contributors."""
+"""A client and events for a program's unit tests."""
 
 from thidua.testing.fake_client import FakeClient
 from thidua.testing.feed_events import feed_event

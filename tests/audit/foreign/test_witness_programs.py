@@ -17,8 +17,8 @@ import pytest
 from services.archive.cosigning import CosignatureCollector
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from tests.reporting.year import year_2020
+from tests.support.waiting import PATIENCE, wait_until
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua.tlog.notes import NoteKey, unsigned
 from thidua.tlog.policy import Group, Policy
 from thidua.tlog.tiles import TileFolder

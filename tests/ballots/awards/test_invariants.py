@@ -22,11 +22,11 @@ from tests.ballots.year_2020 import (
     proposed,
     voted,
 )
+from tests.support.story import Story
 from tests.units.year_2020 import titles
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded, Refused
-from thidua.testing.story import Story
 from thidua_server.rules.awards import reward_amount
 
 TITLES: Final = {title.code: title for title in titles()}

@@ -23,12 +23,12 @@ from tests.ballots.year_2020 import (
     returned,
     submitted,
 )
+from tests.support.story import Story
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.deciding.registry import Officer
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 MERGED_ON = date(2020, 11, 30)
 AT = "2020-12-02 08:00"

@@ -15,11 +15,11 @@ from tests.ballots.year_2020 import (
     ranking,
     refusal,
 )
+from tests.support.story import local
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 AT = "2020-11-21 09:00"
 OPENING = b.ConferenceOpened(conference=CONFERENCE)

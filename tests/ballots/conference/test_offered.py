@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from tests.ballots.conference_2020 import attended
 from tests.ballots.year_2020 import CHAIR, UNITS
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import offers
-from thidua.testing.story import local
 
 
 def test_a_counting_board_is_offered_of_units_that_are_there_without_who_presides() -> None:

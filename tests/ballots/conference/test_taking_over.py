@@ -23,12 +23,12 @@ from tests.ballots.conference_2020 import (
     ready,
 )
 from tests.ballots.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
+from tests.support.story import Story
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 AT = "2020-11-21 09:00"
 LATER = "2020-11-21 09:30"

@@ -22,13 +22,13 @@ from tests.ballots.clients.people import CommandResult, Person
 from tests.ballots.clients.town import CYCLE, VotingEnvironment, done, move_in, recorded_data
 from tests.ballots.kills.postbox import Postbox, answered
 from tests.support.paths import THREE
+from tests.support.waiting import PATIENCE, wait_until
 from thidua.client.door_client import DoorClient, DoorUnreachableError
 from thidua.clock import format_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.units import ClockAdvanced
 from thidua.signing import Algorithm
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy
 

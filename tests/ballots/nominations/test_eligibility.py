@@ -19,10 +19,10 @@ from tests.ballots.year_2020 import (
     regulation,
     rulebook,
 )
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.testing.story import Story, local
 
 RANKED = "2020-11-13 17:00"
 

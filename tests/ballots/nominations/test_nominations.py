@@ -16,10 +16,10 @@ from tests.ballots.year_2020 import (
     ranking,
     refusal,
 )
+from tests.support.story import Story
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 AT = "2020-11-21 08:30"
 

@@ -22,13 +22,13 @@ from tests.portal.support.sitting import PASSPHRASE
 from tests.shared.browser.actions import screenshot
 from tests.shared.browser.threads import browser_sandbox
 from tests.support.paths import SEED
+from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient
 from thidua.client.receipts import parse_receipt
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.deciding.log_index import recorded_event
-from thidua.testing.waiting import wait_until
 from thidua.voting.ballots import read_ballot
 from thidua.voting.election import read_election
 from thidua.voting.tally import tally_in

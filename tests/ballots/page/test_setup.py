@@ -22,11 +22,11 @@ from tests.ballots.secret_ballots.phieu_kin import (
     is_open,
 )
 from tests.ballots.year_2020 import CHAIR, CYCLE, MINISTRY, UNITS, accept
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from services.ballots.page.setup import BallotBoxVote, BallotSetup

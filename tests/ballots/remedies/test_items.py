@@ -28,13 +28,13 @@ from tests.ballots.remedies.stories import (
     withdraw,
 )
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 pytestmark = pytest.mark.slow
 

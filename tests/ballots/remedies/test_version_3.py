@@ -25,13 +25,13 @@ from tests.ballots.remedies.stories import (
 )
 from tests.ballots.voting import ties
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.registry import upcast
 from thidua.contracts.rulebook import Share, TieRule, TieRuleV2
-from thidua.testing.story import local
 from thidua_server.rules.opaque_state import OpaqueState
 
 

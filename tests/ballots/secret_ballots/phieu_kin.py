@@ -17,10 +17,10 @@ from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question, ready
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.rulebook import Question
-from thidua.testing.story import Story, local
 from thidua.voting.election import Election, read_election
 from thidua.voting.setup import choices_of
 from thidua.voting.tally import tally_in

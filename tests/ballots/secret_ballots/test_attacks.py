@@ -10,12 +10,12 @@ from pydantic import ValidationError
 
 from tests.ballots.secret_ballots.phieu_kin import AFTER, CLOSES, NAME, VOTED, Held, is_open
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, join, refusal
+from tests.support.story import local
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Recorded, Refused
 from thidua.errors import MalformedError
 from thidua.refusals import Code
 from thidua.signing import parse_jws
-from thidua.testing.story import local
 from thidua.voting.ballots import read_ballot, sign_ballot
 from thidua.voting.canonical import written
 from thidua.voting.proofs import Ciphertext, added

@@ -21,11 +21,11 @@ from tests.ballots.secret_ballots.phieu_kin import (
     is_open,
 )
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, initial_story, join, refusal
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 
 def group(threshold: int, *sources: str) -> s.TrusteeGroup:

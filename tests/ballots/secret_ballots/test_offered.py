@@ -14,10 +14,10 @@ from tests.ballots.secret_ballots.phieu_kin import (
     is_open,
 )
 from tests.ballots.year_2020 import CHAIR
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.offers import Offer, offers
-from thidua.testing.story import local
 
 
 def offered(held: Held, source: str, at: str) -> list[Offer]:

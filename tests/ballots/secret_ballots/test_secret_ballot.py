@@ -19,12 +19,12 @@ from tests.ballots.secret_ballots.phieu_kin import (
     is_open,
 )
 from tests.ballots.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-from thidua.testing.story import local
 from thidua.voting.exporting import Archives
 from thidua.voting.verifying import verify_archive
 

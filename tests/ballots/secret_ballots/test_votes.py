@@ -24,12 +24,12 @@ from tests.ballots.secret_ballots.phieu_kin import (
     is_open,
 )
 from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
+from tests.support.story import local
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Recorded
 from thidua.refusals import CATALOGUE, Code, Stage
-from thidua.testing.story import local
 from thidua.voting.ballots import make_ballot
 from thidua.voting.canonical import short_hash, written
 from thidua.voting.faults import BallotFaultError

@@ -11,13 +11,13 @@ from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import BOARD, CONFERENCE, OF_BOARD, book, question, ready
 from tests.ballots.year_2020 import CHAIR, MINISTRY, SHA256, UNITS
+from tests.support.story import Story
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.deciding import Recorded, Refused
-from thidua.testing.story import Story
 
 Step = tuple[str, EventData] | None
 """A publisher and its event data, or ``None`` to advance the clock by an hour."""

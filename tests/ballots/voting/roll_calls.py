@@ -3,9 +3,9 @@
 from services.ballots.domain import Cycle
 from tests.ballots.conference_2020 import book, call, ready
 from tests.ballots.year_2020 import CHAIR, UNITS, accept
+from tests.support.story import Story
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question
-from thidua.testing.story import Story
 
 OPENED = "2020-11-21 09:00"
 AT = "2020-11-21 09:30"

@@ -8,10 +8,10 @@ from tests.ballots.conference_2020 import (
     call,
 )
 from tests.ballots.year_2020 import CHAIR, UNITS, accept
+from tests.support.story import Story
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
-from thidua.testing.story import Story
 
 AT = "2020-11-21 09:30"
 SLA = "/units/SLA"

@@ -18,11 +18,11 @@ from tests.ballots.voting.show_of_hands import AT, FIVE, SLA, WHY, calling, hand
 from tests.ballots.voting.unruly_hall import BALLOT, NOMINEE, WAIT, UnrulyHall
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from tests.support.seeds import seeds
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 CLOSE = b.RollCallClosed(ballot="co-bo")
 LATER = "2020-11-21 09:31"

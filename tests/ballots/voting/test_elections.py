@@ -31,11 +31,11 @@ from tests.ballots.year_2020 import (
     code_of,
     refusal,
 )
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 from thidua_server.rules.opaque_state import OpaqueState
 
 AT = "2020-11-21 09:00"

@@ -16,11 +16,11 @@ from tests.ballots.conference_2020 import (
 from tests.ballots.remedies.stories import publish
 from tests.ballots.voting.show_of_hands import AT, FIVE, NOMINEES, SLA, WHY, allowed, calling, hands
 from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 
 def offered(story: Story[Cycle], source: str = CHAIR) -> list[b.HandsRecorded]:

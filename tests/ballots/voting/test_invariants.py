@@ -14,12 +14,12 @@ from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import ballot, book, boxed, question, ready, recorded_data
 from tests.ballots.voting.any_votes import STANDING, Step, held, rulebooks, shares, stories
 from tests.ballots.year_2020 import CHAIR, NEXT, UNITS, accept, prepared, ranking
+from tests.support.story import Story, local
 from tests.units.year_2020 import titles
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
 from thidua.deciding import Recorded
-from thidua.testing.story import Story, local
 
 AT = "2020-11-21 09:00"
 subsets = st.lists(st.sampled_from(UNITS), max_size=7, unique=True).map(tuple)

@@ -36,13 +36,13 @@ from tests.ballots.year_2020 import (
     refusal,
     regulation,
 )
+from tests.support.story import local
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-from thidua.testing.story import local
 
 AT = "2020-11-21 09:00"
 LATER = "2020-11-21 09:30"

@@ -24,11 +24,11 @@ from tests.ballots.conference_2020 import (
 )
 from tests.ballots.remedies.stories import vote
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, refusal, regulation
+from tests.support.story import Story
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Question
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 AT = "2020-11-21 09:00"
 LATER = "2020-11-21 09:30"

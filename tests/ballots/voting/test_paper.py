@@ -26,12 +26,12 @@ from tests.ballots.conference_2020 import (
 )
 from tests.ballots.remedies.stories import withdraw
 from tests.ballots.year_2020 import CHAIR, UNITS, accept, code_of, refusal
+from tests.support.story import Story, local
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 OPENED = "2020-11-21 09:00"
 AT = "2020-11-21 09:30"

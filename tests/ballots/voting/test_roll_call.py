@@ -32,12 +32,12 @@ from tests.ballots.year_2020 import (
     join,
     refusal,
 )
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 SLA = "/units/SLA"
 

@@ -29,13 +29,13 @@ from tests.ballots.conference_2020 import (
 from tests.ballots.remedies.stories import publish, reopen_scoring, vote, withdraw, withdrawal
 from tests.ballots.voting.ties import TIES, decision, voted
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, code_of, refusal
+from tests.support.story import Story, local
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import TieRule, TieRuleV2
 from thidua.refusals import Code
-from thidua.testing.story import Story, local
 
 AT: Final = "2020-11-21 10:00"
 

@@ -6,9 +6,9 @@ from services.ballots.domain import JUDGE, Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, call, equal_in_rank, judged_by, question
 from tests.ballots.year_2020 import CHAIR, UNITS, accept
+from tests.support.story import Story, local
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import TieRule
-from thidua.testing.story import Story, local
 
 TIES: Final = (TieRule(by="base"), TieRule(by="conference"))
 

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING
 
 from tests.ballots import conference_2020 as conf
 from tests.ballots.year_2020 import CHAIR, UNITS, accept
+from tests.support.story import local
 from thidua.contracts import CONTRACTS, Role, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from random import Random

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from tests.door.stack import CYCLE
 from tests.support.clock import unix_time
+from tests.support.waiting import until
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
-from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
     import httpx

@@ -22,10 +22,10 @@ from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import STORED, Sender
 from tests.door.evidence.store_settings import store_settings
 from tests.door.stack import CYCLE, DoorStack, running_app
+from tests.support.waiting import until
 from thidua.audit.rejudging import Rejudging
 from thidua.contracts.units import FileTakenDown
 from thidua.signing import parse_jws
-from thidua.testing.waiting import until
 from thidua_server.service.commit_point import CommitPoint
 from thidua_server.service.embedded_redis import free_port
 

@@ -12,8 +12,8 @@ from tests.door.drafters import FORM, holder
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import Sender
 from tests.door.stack import CYCLE
+from tests.support.waiting import until
 from thidua.contracts import units as u
-from thidua.testing.waiting import until
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

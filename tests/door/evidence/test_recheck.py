@@ -16,9 +16,9 @@ from tests.door.evidence.sender import Sender
 from tests.door.evidence.signed_files import ROOT, plain, revocation_list, signed
 from tests.door.evidence.store_settings import store_settings
 from tests.door.stack import play_until_cross_check, running_stack
+from tests.support.waiting import until
 from thidua.contracts.units import EvidenceChecked
 from thidua.signing import parse_jws
-from thidua.testing.waiting import until
 
 pytestmark = pytest.mark.real_clock
 

@@ -28,13 +28,13 @@ from tests.pledges.scenarios import (
     signed,
     target,
 )
+from tests.support.story import Story
 from tests.units import year_2020 as year
 from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 NEW_YEAR: Final = "2021-01-04 08:00"
 

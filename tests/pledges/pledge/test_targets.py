@@ -27,6 +27,7 @@ from tests.pledges.scenarios import (
     result,
     revision,
 )
+from tests.support.story import Story
 from tests.units import year_2020 as year
 from thidua.contracts import EventData
 from thidua.contracts import pledges as p
@@ -35,7 +36,6 @@ from thidua.contracts.pass_fail import PASS_FAIL
 from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 SENT = p.PledgeSent(version=1, document="9" * 64)
 

@@ -15,7 +15,7 @@ from services.portal.core.rendering.errors import add_error_handlers
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from tests.archive.growing_log import adjustment, growing_log
 from tests.reporting.entries import unit
-from thidua.testing.waiting import until
+from tests.support.waiting import until
 
 
 class Site:

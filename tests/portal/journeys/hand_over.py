@@ -15,7 +15,7 @@ from playwright.sync_api import expect
 
 from tests.portal.support.review_questions import confirm_all
 from tests.shared.browser.actions import follow, screenshot
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page

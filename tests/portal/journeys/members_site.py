@@ -14,8 +14,8 @@ from services.ballots.page.routes import build_voting_page_routes
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
 from tests.portal.support.sitting import open_key
 from tests.support.clock import real_now
+from tests.support.waiting import wait_until
 from thidua.clock import to_ms
-from thidua.testing.waiting import wait_until
 
 OPEN_SESSION = """async ([origin, root]) => {
   const key = await (await import("/ban-lam-viec/tep/keys.js")).openStoredKey(root);

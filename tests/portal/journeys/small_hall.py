@@ -15,8 +15,8 @@ from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.office import CYCLE, RANKED, UNITS
 from tests.portal.journeys.members_site import Site, sign_in
 from tests.support.clock import LAST_YEAR, real_now
+from tests.support.waiting import wait_until
 from thidua.clock import LOCAL
-from thidua.testing.waiting import wait_until
 
 TRUSTEES = UNITS[:3]
 NOMINEES = ("CC", "DD")

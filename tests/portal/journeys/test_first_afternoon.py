@@ -19,8 +19,8 @@ from playwright.sync_api import expect
 from tests.portal.journeys import office_files as office
 from tests.portal.journeys.user import POLLING, User, set_up
 from tests.support.clock import this_year
+from tests.support.waiting import PATIENCE
 from tests.tools.serve.running import Served, thidua
-from thidua.testing.waiting import PATIENCE
 
 pytestmark = pytest.mark.page
 

@@ -29,8 +29,8 @@ from tests.portal.support.review_questions import confirm_step, name_the_place
 from tests.portal.support.sitting import open_keys
 from tests.shared.browser.axe import barriers
 from tests.support.clock import real_now, this_year
+from tests.support.waiting import wait_until
 from thidua.contracts import units as u
-from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.page
 

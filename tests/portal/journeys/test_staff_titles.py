@@ -15,8 +15,8 @@ from playwright.sync_api import expect
 
 from tests.portal.features.honours import example
 from tests.portal.journeys.user import POLLING, User, set_up
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.running import Served, succeeded, thidua
-from thidua.testing.waiting import PATIENCE, wait_until
 
 pytestmark = pytest.mark.page
 

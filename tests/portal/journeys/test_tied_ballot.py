@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 
 from tests.portal.journeys.small_hall import hall_in_session
 from tests.portal.journeys.weak_line import WeakLine
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.desk, pytest.mark.timeout(900), pytest.mark.usefixtures("allow_errors")]
 

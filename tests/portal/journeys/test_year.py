@@ -23,12 +23,12 @@ from services.tools.scenarios.player import UNIT_REGISTERED
 from tests.portal.journeys.person import Person
 from tests.shared.browser.threads import browser_sandbox
 from tests.support.paths import SEED
+from tests.support.waiting import wait_until
 from tests.tools.scenarios.going_by import NAMES, is_it
 from thidua.client.door_client import DoorClient
 from thidua.contracts import CONTRACTS, SERVICES, Event, upcast
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.offers import hypothetical_event
-from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator

@@ -11,7 +11,7 @@ from tests.portal.journeys import office_files as office
 from tests.portal.screenshots import capture
 from tests.portal.support.review_questions import confirm_all
 from tests.shared.browser.axe import barriers
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 CODES = re.compile(r"co-bo|bang-khen|truong-hoc|[0-9a-f]{64}|thidua\.\w+\.")
 POLLING = re.compile(r"status of 503|status of 404 .*/tham-gia/\w+\.json")

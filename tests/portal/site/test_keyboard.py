@@ -9,8 +9,8 @@ from playwright.sync_api import expect
 
 from tests.portal.site.open_pledge import WORDS, pledge_is_open, said, sits_down
 from tests.portal.support.open_desk import OpenDesk
+from tests.support.waiting import wait_until
 from thidua.contracts import pledges as p
-from thidua.testing.waiting import wait_until
 
 if TYPE_CHECKING:
     from pathlib import Path

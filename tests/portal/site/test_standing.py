@@ -24,11 +24,11 @@ from tests.reporting.year import (
     regulation,
     spring,
 )
+from tests.support.story import local
 from tests.units import year_2020
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -12,6 +12,7 @@ import services.tools.scenarios
 from services.tools.scenarios.format import read_scenario
 from tests.rules.mistakes.extra_lines import EXTRA_FIELDS, EXTRA_LINES
 from tests.shared.contracts.schemas import GOLDEN
+from tests.support.story import local
 from tests.system.together import Together
 from thidua.clock import to_ms
 from thidua.contracts.ballots import CountDisputed
@@ -22,7 +23,6 @@ from thidua.deciding import Recorded
 from thidua.deciding.genesis import Founding, founding_events
 from thidua.deciding.judge_versions import NEWEST
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from datetime import datetime

@@ -22,12 +22,12 @@ from services.reporting.projections.voting.outdated import outdated_results
 from services.reporting.rows import BufferedRows
 from services.reporting.snapshot import ReadSnapshot
 from tests.rules.reference.model import Row
+from tests.support.story import local
 from tests.system.together import SERVICES, Together
 from thidua.clock import format_instant
 from thidua.contracts import units as u
 from thidua.contracts.registry import CONTRACTS, service_of
 from thidua.deciding import Refused
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from datetime import datetime

@@ -15,11 +15,11 @@ from cryptography.hazmat.primitives.serialization import (
     load_pem_private_key,
 )
 
+from tests.support.waiting import PATIENCE, wait_until
 from thidua.contracts.envelope import read_envelope
 from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
 from thidua.signing import SigningKey, parse_jws
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:

@@ -13,13 +13,13 @@ from redis.asyncio import Redis
 
 from tests.shared.counting_service import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
 from tests.support.seeds import seeds
+from tests.support.servers import own_redis
 from thidua.audit.authentic import Authenticity
 from thidua.client.receipts import hash_in
 from thidua.deciding.batch import InboxItem
 from thidua.errors import GateClosedError, LogShrunkError, RetryError
 from thidua.log import Admission, Admitted, Names, read_entry
 from thidua.signing import parse_jws
-from thidua.testing.servers import own_redis
 from thidua_server.redis_log.entry_index import EntryIndex
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.bucket import BucketUnavailableError

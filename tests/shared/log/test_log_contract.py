@@ -7,6 +7,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from tests.support.log_contract import SUBJECT, TRACE, Dump, LogContract, entry, request
+from tests.support.memory_log import MemoryLog
+from tests.support.servers import redis_binary
 from thidua.log import (
     Admission,
     Admitted,
@@ -18,9 +21,6 @@ from thidua.log import (
     Names,
     Shrunk,
 )
-from thidua.log.memory import MemoryLog
-from thidua.testing.log_contract import SUBJECT, TRACE, Dump, LogContract, entry, request
-from thidua.testing.servers import redis_binary
 from thidua_server.redis_log.clock_watch import ClockWatch, running_ms
 from thidua_server.redis_log.entry_index import EntryIndex, Indexed, Place
 from thidua_server.redis_log.redis_log import RedisLog

@@ -13,12 +13,12 @@ import pytest
 import thidua
 from tests.shared.publishing.either_client import KINDS, collect
 from tests.shared.publishing.pretend import SUBJECT
+from tests.support.waiting import until
 from thidua.client import client as client_module
 from thidua.client.feed import Feed
 from thidua.client.outgoing import Outgoing
 from thidua.client.uploading import File
 from thidua.refusals import problem
-from thidua.testing.waiting import until
 
 PDF = b"%PDF-1.7\n"
 REPORT = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")

@@ -8,6 +8,7 @@ import pytest
 
 import thidua
 from tests.docs.markdown_pages import python_blocks
+from tests.support.waiting import until
 from tests.tools.backup.houses import CYCLE
 from tests.tools.serve.recovery import record, root_publisher
 from tests.tools.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
@@ -15,7 +16,6 @@ from tests.tools.serve.running import Served, succeeded
 from thidua.client.feed import Feed
 from thidua.client.identity import Identity
 from thidua.refusals import problem
-from thidua.testing.waiting import until
 
 YEAR = "BO/CUM/2026"
 REPORT = thidua.events.ReportSubmitted(unit="LCA", kind="yearly")

@@ -9,6 +9,7 @@ import time_machine
 
 import thidua
 from tests.support.seeds import seeds
+from tests.support.story import local
 from tests.units import scenarios
 from tests.units.year_2020 import CYCLE
 from thidua import events
@@ -18,7 +19,6 @@ from thidua.deciding import Refused
 from thidua.refusals import problem
 from thidua.signing import parse_jws
 from thidua.testing.fake_site import FakeSite
-from thidua.testing.story import local
 
 
 def report(summary="Báo cáo", kind="yearly"):

@@ -7,7 +7,7 @@ import sys
 import pytest
 import redis
 
-from thidua.testing.servers import own_redis
+from tests.support.servers import own_redis
 
 USERS_TESTS = """
 import pytest, redis
@@ -31,7 +31,7 @@ def address():
 
 def run_users_tests(folder, url):
     (folder / "test_user.py").write_text(USERS_TESTS)
-    command = [sys.executable, "-m", "pytest", "-q", "-p", "thidua.testing.fixtures"]
+    command = [sys.executable, "-m", "pytest", "-q", "-p", "tests.support.server_fixtures"]
     settings = {"THIDUA_TEST_REDIS_URL": url, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
     return subprocess.run(
         command, cwd=folder, env=os.environ | settings, capture_output=True, text=True, check=False

@@ -2,7 +2,7 @@
 
 import pytest
 
-from thidua.testing import servers
+from tests.support import servers
 
 
 class StoppedError(Exception):

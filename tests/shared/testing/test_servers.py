@@ -10,8 +10,8 @@ import pytest
 import redis
 from sqlalchemy import make_url
 
-from thidua.testing import servers
-from thidua.testing.servers import ServerMissingError, own_redis, redis_binary, redis_server
+from tests.support import servers
+from tests.support.servers import ServerMissingError, own_redis, redis_binary, redis_server
 from thidua_server.service.embedded_redis import (
     LOOPBACK,
     NoServerError,
@@ -22,7 +22,7 @@ from thidua_server.service.embedded_redis import (
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from thidua.testing.servers import Generation
+    from tests.support.servers import Generation
 
 GENERATIONS = tuple(
     pytest.param(name, version, marks=pytest.mark.redis)

@@ -9,11 +9,11 @@ import pytest
 
 from services.tools.scenarios.sandbox import sandbox
 from tests.door.evidence.files import pdf
+from tests.support.waiting import PATIENCE
 from tests.system.three_units import until
 from tests.tools.backup.houses import CYCLE, Installation, Played, at_rest, create_installation
 from thidua.client.door_client import DoorClient
 from thidua.client.uploads import EvidenceClient
-from thidua.testing.waiting import PATIENCE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

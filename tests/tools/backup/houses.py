@@ -18,9 +18,9 @@ from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD
 from services.tools.runtime.processes import System
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import Sandbox
+from tests.support.servers import own_redis
+from tests.support.waiting import wait_until
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import wait_until
 from thidua.tlog.notes import COSIGNATURE, NoteSigner
 from thidua.tlog.policy import Policy
 from thidua.tlog.witness import Witness

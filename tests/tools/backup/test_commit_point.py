@@ -22,6 +22,7 @@ from services.tools.backup.redis_state import PendingEvent
 from services.tools.operations.log.log_commands import app as log_commands
 from services.tools.scenarios.sandbox import sandbox
 from tests.door.evidence.files import pdf
+from tests.support.waiting import wait_until
 from tests.system.three_units import says, until
 from tests.tools.backup.houses import (
     CYCLE,
@@ -43,7 +44,6 @@ from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names, read_entry
 from thidua.signing import parse_jws
-from thidua.testing.waiting import wait_until
 from thidua.tlog.policy import write_policy
 from thidua_server.service.bucket import Bucket, BucketAddress
 from thidua_server.service.commit_point import Batch, CommitPoint

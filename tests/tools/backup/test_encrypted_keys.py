@@ -15,7 +15,7 @@ from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_state import COPIES_FILE
 from services.tools.operations.keys.encrypted_copy import ENCRYPTED_KEYS
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 

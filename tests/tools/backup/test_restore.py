@@ -20,6 +20,8 @@ from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content,
 from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.operations.founding.new_log import SIGNING_SERVICES
 from services.tools.scenarios.sandbox import JUDGES
+from tests.support.servers import own_redis
+from tests.support.waiting import judged, wait_until
 from tests.system.three_units import says
 from tests.tools.backup.houses import (
     CYCLE,
@@ -37,8 +39,6 @@ from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
 from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import judged, wait_until
 
 if TYPE_CHECKING:
     from services.tools.scenarios.sandbox import Sandbox

@@ -39,9 +39,9 @@ from services.tools.operations.health.backup_marker import FILE, read_marker
 from services.tools.operations.log.log_commands import VERIFICATION_ERRORS
 from services.tools.operations.provisioning.redis_users import render_redis_acl
 from tests.support.clock import real_now
+from tests.support.servers import own_redis
 from tests.tools.backup.houses import restored
 from thidua.log import Names
-from thidua.testing.servers import own_redis
 
 pytestmark = pytest.mark.system
 

@@ -13,8 +13,8 @@ from services.tools.caretaker import app, task_process
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.operations.health.assessment import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
+from tests.support.waiting import wait_until
 from tests.tools.caretaker.scripted_task import TASK
-from thidua.testing.waiting import wait_until
 from thidua_server.service import background
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.optional_settings import create_without_invalid_features

@@ -18,8 +18,8 @@ from services.tools.operations.health.reaching import FolderSilentError, reach
 from services.tools.operations.suggestions import DIRECT
 from services.tools.repair.start import check_files
 from services.tools.repair.stores import Stores
+from tests.support.waiting import wait_until
 from tests.tools.caretaker.simulated_machine import SimulatedMachine
-from thidua.testing.waiting import wait_until
 
 
 @contextmanager

@@ -20,10 +20,10 @@ import redis
 from services.tools.operations.health.damage import DamagedDataError
 from services.tools.repair.redis_files import check_redis_files
 from services.tools.repair.stores import Stores
+from tests.support.log_contract import SUBJECT, LogContract, entry, request
+from tests.support.servers import redis_binary
 from tests.tools.repair.redis_start import SCRIPT, start_container, start_served
 from thidua.log import Appended, Names
-from thidua.testing.log_contract import SUBJECT, LogContract, entry, request
-from thidua.testing.servers import redis_binary
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.embedded_redis import RedisServer
 from thidua_server.service.stream_reader import new_client

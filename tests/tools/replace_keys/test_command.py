@@ -10,11 +10,11 @@ import pytest
 
 from services.tools.backup.encrypted_keys import open_keys_copy
 from services.tools.operations.keys.door_key_files import public_key_in
+from tests.support.waiting import PATIENCE
 from tests.tools.serve.keys import register_key
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, THIDUA, Served, succeeded, thidua
 from thidua.client.invitation_link import InvitationLink
-from thidua.testing.waiting import PATIENCE
 
 pytestmark = pytest.mark.system
 

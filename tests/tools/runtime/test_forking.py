@@ -14,8 +14,8 @@ import pytest
 
 from services.tools.runtime.forking import FORK_SERVER, UNKNOWN_EXIT, ForkServer
 from services.tools.runtime.processes import ProcessEndedError, System
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.running import THIDUA, in_memory, is_alive
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua_server.service.embedded_redis import RedisServer
 
 WAIT = "import signal; signal.pause()"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
+from tests.support.story import local
 from tests.system.together import SERVICES, Together
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
@@ -12,7 +13,6 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import Offer, offers
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 
 from services.tools.scenarios.demo import SEED
+from tests.support.story import local
 from tests.tools.scenarios.dutiful import Dutiful
 from tests.tools.scenarios.going_by import Year
 from thidua.clock import LOCAL
@@ -14,7 +15,6 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from datetime import datetime

@@ -15,6 +15,7 @@ import pytest
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
+from tests.support.memory_log import MemoryLog
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
 from thidua.contracts import service_of
@@ -23,7 +24,6 @@ from thidua.deciding.batch import Signer
 from thidua.deciding.genesis import first_entries
 from thidua.deciding.log_index import id_key
 from thidua.log import Admission, Admitted, FirstEntries, Names
-from thidua.log.memory import MemoryLog
 from thidua.signing import Algorithm, SigningKey, payload_of, possession_proof
 from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.tiles import WIDTH

@@ -24,11 +24,11 @@ from services.tools.vault.store import Vault
 from tests.audit.persons import row
 from tests.door.evidence.signed_files import signed
 from tests.support.clock import LAST_YEAR
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.keys import register_key, signing_options
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, succeeded, thidua
 from thidua.cli.app import app
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 HARMS = ("missing", "cut short", "ending in zeros")

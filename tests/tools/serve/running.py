@@ -12,7 +12,7 @@ import httpx
 import psutil
 
 from services.archive.store import SealedLog
-from thidua.testing.waiting import PATIENCE, wait_until
+from tests.support.waiting import PATIENCE, wait_until
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 THIDUA = str(Path(sys.executable).with_name("thidua"))

@@ -12,6 +12,7 @@ import pytest
 
 from tests.deploy.manual import commands
 from tests.door.unusual_events import example
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.recovery import check_recovery, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, NAME, THIDUA, Served, entry, succeeded, thidua
 from thidua.client.door_client import DoorClient, Publisher
@@ -20,7 +21,6 @@ from thidua.contracts import pledges, units
 from thidua.deciding.judge_versions import NEWEST
 from thidua.log import Admission, Names, write_recorded
 from thidua.signing import SigningKey
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.stream_reader import new_client
 

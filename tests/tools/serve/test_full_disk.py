@@ -13,10 +13,10 @@ from pathlib import Path
 import httpx
 import pytest
 
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served
 from thidua.client.door_client import JOSE, DoorClient, Publisher
 from thidua.signing import SigningKey, parse_jws
-from thidua.testing.waiting import PATIENCE, wait_until
 
 pytestmark = pytest.mark.system
 

@@ -19,12 +19,12 @@ from services.tools.serve.settings import service_environment
 from tests.bench.baseline import Baseline
 from tests.bench.starting import THIDUA
 from tests.door.evidence.files import pdf
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.backup.houses import CYCLE
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.reporting_year import THIS_RELEASE, prepare_year, unit_of
 from tests.tools.serve.running import Served, entry, kill, succeeded, thidua
 from thidua.client.uploads import EvidenceClient
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua_server.service.bucket import BucketAddress
 from thidua_server.service.embedded_redis import free_port
 

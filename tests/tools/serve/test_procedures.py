@@ -21,6 +21,7 @@ from services.tools.operations.founding.new_log import write_genesis_record
 from tests.audit.clock_ahead import ClockAhead
 from tests.door.evidence.signed_files import ROOT, revocation_list, signed
 from tests.support.clock import LAST_YEAR, real_now
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.keys import new_key, register_key, signing_options
 from tests.tools.serve.recovery import record, record_new_unit, recovered, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served, entry, succeeded, thidua
@@ -33,7 +34,6 @@ from thidua.contracts.envelope import Seen
 from thidua.log import read_entry
 from thidua.signing import Algorithm, SigningKey
 from thidua.signing.base64url import decode_base64url, encode_base64url
-from thidua.testing.waiting import PATIENCE, wait_until
 
 pytestmark = pytest.mark.system
 

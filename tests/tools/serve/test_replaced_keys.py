@@ -17,6 +17,8 @@ from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.sealed import sealed
 from tests.support.paths import SEED
 from tests.support.played import played
+from tests.support.servers import own_redis
+from tests.support.waiting import wait_until
 from tests.tools.serve.recovery import record, record_new_unit, root_publisher
 from tests.tools.serve.running import AUTHORITY, IDENTITY, THIDUA, Served, succeeded, thidua
 from thidua.audit.rejudging import Rejudging
@@ -24,8 +26,6 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.key_request import KeyRequest
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.log import Names, read_entry
-from thidua.testing.servers import own_redis
-from thidua.testing.waiting import wait_until
 
 pytestmark = pytest.mark.system
 

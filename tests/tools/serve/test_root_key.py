@@ -7,9 +7,9 @@ import subprocess
 import httpx
 import pytest
 
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.running import AUTHORITY, IDENTITY, ORIGIN, THIDUA, Served, succeeded, thidua
 from thidua.client.identity import read_key
-from thidua.testing.waiting import PATIENCE, wait_until
 
 pytestmark = pytest.mark.system
 

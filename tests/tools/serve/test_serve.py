@@ -17,6 +17,8 @@ from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
 from services.tools.backup.manifest import read_manifest
 from tests.support.languages import assert_only
+from tests.support.servers import redis_binary
+from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.running import (
     AUTHORITY,
     IDENTITY,
@@ -31,8 +33,6 @@ from tests.tools.serve.running import (
 )
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
-from thidua.testing.servers import redis_binary
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua_server.service.embedded_redis import free_port
 
 pytestmark = pytest.mark.system

@@ -10,8 +10,8 @@ from playwright.sync_api import expect
 
 from tests.portal.support.joining import save_code
 from tests.shared.browser.fixtures import browser
+from tests.support.waiting import wait_until
 from tests.tools.serve.running import Served, succeeded
-from thidua.testing.waiting import wait_until
 
 __all__ = ["browser"]
 

@@ -17,8 +17,8 @@ from services.tools.operations.suggestions import FOLDER, PLACE, Installation, S
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import operator_environment
 from tests.deploy.stand_in import admin
+from tests.support.waiting import PATIENCE
 from tests.tools.serve.running import IDENTITY, THIDUA, Served, succeeded, thidua
-from thidua.testing.waiting import PATIENCE
 from thidua_server.service.embedded_redis import LOOPBACK
 
 pytestmark = pytest.mark.system

@@ -1,12 +1,12 @@
 """Registrations of keys."""
 
 from services.units.domain import Cycle
+from tests.support.story import Story
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import ORIGIN, accept
 from thidua.contracts import units as u
 from thidua.signing import Algorithm, SigningKey, possession_proof
-from thidua.testing.story import Story
 
 AT = "2020-01-05 08:00"
 FIRST, SECOND, THIRD = (SigningKey.generate(Algorithm.EDDSA) for _ in range(3))

@@ -14,7 +14,7 @@ from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle
-    from thidua.testing.story import Story
+    from tests.support.story import Story
 
 AT = "2020-02-01 08:00"
 GRANTED = u.AccessGranted(unit="LCA", basis="QĐ 12/QĐ-BVHTTDL")

@@ -20,8 +20,8 @@ from thidua.signing import Algorithm, SigningKey, possession_proof
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle
+    from tests.support.story import Story
     from thidua.deciding import Judgement
-    from thidua.testing.story import Story
 
 ES256 = SigningKey.generate(Algorithm.ES256)
 

@@ -22,9 +22,9 @@ from thidua_server.rules.working_days import add_working_days
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle
+    from tests.support.story import Story
     from thidua.contracts import EventData
     from thidua.deciding import Judgement
-    from thidua.testing.story import Story
 
 AT = "2025-06-20 08:00"
 MERGER = date(2025, 7, 1)

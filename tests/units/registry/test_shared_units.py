@@ -10,6 +10,7 @@ from services.portal.core.rendering.formatting import Formatter
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.registry.members import list_cluster_members
 from tests.ballots.remedies.stories import read_models
+from tests.support.story import told_once
 from tests.units import year_2020 as year
 from tests.units.keys.key_events import key
 from tests.units.registry.remedy_events import withdrawal
@@ -18,7 +19,6 @@ from tests.units.year_2020 import CLUSTER, MINISTRY
 from thidua.contracts import units as u
 from thidua.deciding import Recorded
 from thidua.refusals import Code
-from thidua.testing.story import told_once
 
 AT = "2020-02-03 08:00"
 JUNE = date(2020, 6, 1)

@@ -8,6 +8,7 @@ import pytest
 
 from services.units.domain import JUDGE
 from services.units.queries import standings
+from tests.support.story import local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import withdrawal
@@ -36,7 +37,6 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import local
 from thidua_server.rules.opaque_state import OpaqueState
 
 CAPPED = (

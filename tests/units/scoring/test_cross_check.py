@@ -17,7 +17,7 @@ from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle
-    from thidua.testing.story import Story
+    from tests.support.story import Story
 
 PLANNED = "2020-08-17 10:00"
 CHECKED = "2020-11-07 09:00"

@@ -14,7 +14,7 @@ from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from services.units.domain import Cycle
-    from thidua.testing.story import Story
+    from tests.support.story import Story
 
 CHECKED = "2020-11-07 09:00"
 PROTESTED = "2020-11-12 09:00"

@@ -10,6 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.units.domain import Cycle
+from tests.support.story import Story
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused, ranking, totals
@@ -18,7 +19,6 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.rulebook import TieRuleV2
 from thidua.refusals import Code
-from thidua.testing.story import Story
 
 ROWS_2020 = [
     # unit, I, II, III, IV, self, base, bonus, minus, total, rank, tie

@@ -7,6 +7,7 @@ from decimal import Decimal
 
 import pytest
 
+from tests.support.story import local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused
@@ -18,7 +19,6 @@ from thidua.contracts.rulebook import Deadlines
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 
 def report(unit: str = "LCA", kind: str = "yearly", **changed: object) -> u.ReportSubmitted:

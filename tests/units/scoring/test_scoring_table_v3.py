@@ -7,6 +7,7 @@ from decimal import Decimal
 import pytest
 
 from services.units.domain import JUDGE
+from tests.support.story import local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import AGAINST, DEPUTY, MINUS, UPHELD, WHY, withdrawal
@@ -31,7 +32,6 @@ from thidua.contracts.rulebook import proportional_points
 from thidua.deciding import Recorded
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 APPROVAL = s.BonusApproved(unit="LCH", adjustment="thuong-1", points=Decimal(2))
 

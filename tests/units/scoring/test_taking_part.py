@@ -3,6 +3,7 @@
 import pytest
 
 from services.units.domain import JUDGE
+from tests.support.story import local
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.remedy_events import withdrawal
@@ -23,7 +24,6 @@ from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding.offers import offers
 from thidua.refusals import Code
-from thidua.testing.story import local
 
 IN_TIME = "2020-10-20 09:00"
 

@@ -10,6 +10,7 @@ from services.reporting.projections.scoring.score_queries import read_unit_score
 from services.units.queries import standings
 from tests.reporting.entries import Entries
 from tests.support.empty_read_models import snapshot_of
+from tests.support.story import told_once
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, ranking
@@ -19,7 +20,6 @@ from thidua.contracts import units as u
 from thidua.contracts import upcast
 from thidua.contracts.rulebook import Band, CriterionV3, ScoringTableV5
 from thidua.deciding import Recorded
-from thidua.testing.story import told_once
 from thidua_server.rules.opaque_state import OpaqueState
 
 AT, WHY = "2020-11-07 09:00", "Nhập nhầm số liệu"

@@ -22,10 +22,10 @@ from tests.portal.features.documents.changed_year import (
     text,
 )
 from tests.portal.support.open_desk import OpenDesk
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.recording import RecordingGranted
-from thidua.testing.story import local
 
 FLAG = "co-bo"
 MERIT = "bang-khen-bo"

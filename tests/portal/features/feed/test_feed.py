@@ -12,7 +12,7 @@ from services.portal.features.feed import feed
 from services.portal.features.feed.feed import add_feed
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.reporting.entries import unit
-from thidua.testing.waiting import until
+from tests.support.waiting import until
 
 
 @pytest.fixture

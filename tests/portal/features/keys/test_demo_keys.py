@@ -11,8 +11,8 @@ import services
 from services.tools.scenarios.demo_keys import with_demo_keys
 from tests.portal.support.joining import sign_at_desk
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
+from tests.support.waiting import PATIENCE
 from tests.tools.serve.running import NAME, Served
-from thidua.testing.waiting import PATIENCE
 
 
 class DemoDesk(OpenDesk):

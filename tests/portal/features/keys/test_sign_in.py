@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from thidua.testing.waiting import wait_until
+from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 

@@ -9,13 +9,13 @@ from services.portal.features.log.events_page import COALESCE_SECONDS, FLOOD_ENT
 from tests.archive.growing_log import SECRET, growing_log
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.sites import site_on
+from tests.support.waiting import until
 from thidua.client.access import ACCESS_HEADER
 from thidua.client.door_client import Publisher
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.log import read_entry
 from thidua.signing import Algorithm, SigningKey, possession_proof
-from thidua.testing.waiting import until
 
 ROW = re.compile(r'<tr data-position="(\d+)"[^>]*>(.*?)</tr>', re.DOTALL)
 MAIN = {"report-submitted", "vote-cast", "chair-elected", "pledge-signed"}

@@ -5,8 +5,8 @@ from playwright.sync_api import expect
 
 from services.door.log_reader import FOLLOWERS
 from tests.portal.support.open_desk import OpenDesk
+from tests.support.waiting import wait_until
 from thidua.contracts.units import ReportSubmitted
-from thidua.testing.waiting import wait_until
 
 # This site has no door, so the diagram's requests for its status fail unless a test answers them.
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]

@@ -8,9 +8,9 @@ import pytest
 
 from tests.portal.support.story_sites import DAY, told
 from tests.reporting.entries import MINISTRY, unit
+from tests.support.story import local
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from collections.abc import Callable

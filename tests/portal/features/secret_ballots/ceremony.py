@@ -13,6 +13,7 @@ from tests.ballots.secret_ballots.phieu_kin import NAME, UUID, draft
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.sitting import open_key
 from tests.shared.custody.desks import PASSPHRASE, trustee
+from tests.support.waiting import PATIENCE, wait_until
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.custody.election_state import told_of
@@ -21,7 +22,6 @@ from thidua.custody.recount import check_fixed, recount
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey
-from thidua.testing.waiting import PATIENCE, wait_until
 from thidua.tlog.notes import NoteSigner
 
 CYCLE = "BVHTTDL/BGPB/2020"

@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from tests.portal.features.secret_ballots.ceremony import PATH, Ceremony
-from thidua.testing.waiting import PATIENCE
+from tests.support.waiting import PATIENCE
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.policy import Policy
 

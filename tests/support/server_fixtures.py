@@ -1,7 +1,7 @@
 """
 A pytest plugin that provides Redis and PostgreSQL fixtures and reports which servers the tests used.
 
-Enable it in the top-level ``conftest.py``: ``pytest_plugins = ["thidua.testing.fixtures"]``.
+Enable it in the top-level ``conftest.py``: ``pytest_plugins = ["tests.support.server_fixtures"]``.
 """
 
 from __future__ import annotations
@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from thidua.testing import scratch_redis
-from thidua.testing.servers import Server, postgres_server, redis_server
+from tests.support import scratch_redis
+from tests.support.servers import Server, postgres_server, redis_server
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

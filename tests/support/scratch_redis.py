@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 import redis
 
-from thidua.testing.servers import NAMED, Server
+from tests.support.servers import NAMED, Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
