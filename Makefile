@@ -118,7 +118,7 @@ ifeq ($(ARGS),)
 	@$(MAKE) check-scripts
 	@$(BIN)/python -m tests.faults --short
 	@npm install --silent --no-package-lock --no-save --ignore-scripts --prefix $(VENV)/npm @asyncapi/parser@3.6.6
-	@NODE_PATH=$(VENV)/npm/node_modules node tests/system/parse_asyncapi.cjs services/asyncapi.json
+	@NODE_PATH=$(VENV)/npm/node_modules node tests/system/parse_asyncapi.cjs services/common/asyncapi.json
 endif
 	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(SYSTEM) and not $(BROWSER) and not long $(SELECTED)" $(ARGS)
 
@@ -196,11 +196,11 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.shared.contracts.schemas
 	@$(BIN)/python -m services.reporting.releases
 	@$(BIN)/python -m tests.released.frozen
-	@$(BIN)/python -m services.routing
+	@$(BIN)/python -m services.common.routing
 	@$(BIN)/python -m tests.shared.exported_events
 	@$(BIN)/python -m tests.docs.service_readmes
 	@$(BIN)/python -m tests.door.event_examples
-	@$(BIN)/python -m services.asyncapi
+	@$(BIN)/python -m services.common.asyncapi
 	@$(BIN)/python -m tests.door.openapi_document
 	@$(BIN)/python -m tests.audit.known_entries
 	@node shared/verifiers/build.mjs

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from services.tools.runtime.factories import FACTORIES, PROCESSES
+from services.common.processes import FACTORIES, PROCESSES
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, SettingsError
 from thidua.garbage_collection import collect_seldom
@@ -154,7 +154,7 @@ def provision(
     ] = False,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
-    from services.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
+    from services.common.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
     from services.tools.operations.health.reaching import FolderSilentError, reach  # noqa: PLC0415 - as above
     from services.tools.operations.provisioning.failover_settings import check_failover_settings  # noqa: PLC0415 - as above
     from services.tools.operations.provisioning.replication import Hosts  # noqa: PLC0415 - as above

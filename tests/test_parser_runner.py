@@ -6,7 +6,12 @@ import os
 
 import pytest
 
-from services.parser_runner import MEBIBYTE, ParserFailedError, ParserLimitError, ParserRunner
+from services.common.parser_runner import (
+    MEBIBYTE,
+    ParserFailedError,
+    ParserLimitError,
+    ParserRunner,
+)
 
 pytestmark = pytest.mark.slow
 

@@ -12,7 +12,7 @@ from fastapi.responses import JSONResponse
 from redis.exceptions import RedisError
 from starlette.middleware.cors import CORSMiddleware
 
-from services.access.guard import AccessConfiguration, AccessControlMiddleware
+from services.common.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.door.catalogue_routes import catalogue_routes
 from services.door.door import Door
 from services.door.draft_routes import draft_routes

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, Literal, TypeVar
 import structlog
 from redis.exceptions import RedisError
 
-from services.access.readers import KeyDirectory, check_unit_active
+from services.common.access.readers import KeyDirectory, check_unit_active
 from services.door.admission import (
     AuthenticatedEvent,
     NotAdmittedError,

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from fastapi import APIRouter, Header, Path, Request, Response
 from pydantic import BaseModel, ConfigDict, ValidationError
 
-from services.access.statements import check_request
+from services.common.access.statements import check_request
 from services.door.admission import NotAdmittedError
 from services.door.drafts import DRAFT_ID_PATTERN, Draft, DraftStore, HandedOver
 from services.door.openapi import problem_responses, schema_ref

@@ -8,7 +8,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BaseModel, Field
 
-from services.event_examples import example_events
+from services.common.event_examples import example_events
 from thidua.contracts import CONTRACTS
 from thidua.words.events import event_name
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.access.publisher_tokens import is_publisher_token_missing
+from services.common.access.publisher_tokens import is_publisher_token_missing
 from services.door.admission import NotAdmittedError
 from services.door.certificate_subject import common_name
 from thidua.refusals import Code

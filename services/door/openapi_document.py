@@ -7,7 +7,7 @@ from typing import Any
 from fastapi import FastAPI
 from fastapi.openapi.utils import get_openapi
 
-from services.access.openapi import declare_access_header
+from services.common.access.openapi import declare_access_header
 from services.door.drafts import HandedOver
 from services.door.openapi import (
     Batch,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from starlette.requests import ClientDisconnect
 
-from services.access.credentials import read_credentials
+from services.common.access.credentials import read_credentials
 from services.door.admission import NotAdmittedError, parse_token
 from services.door.limits import ClientCredentials
 from thidua.errors import MalformedError

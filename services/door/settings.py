@@ -6,7 +6,7 @@ from typing import Annotated
 
 from pydantic import Field
 
-from services.access.settings import AccessSettings
+from services.common.access.settings import AccessSettings
 from services.door.evidence.settings import EvidenceSettings
 from services.door.limits import ClientAuthentication
 

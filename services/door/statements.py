@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, TypeVar
 
-from services.access.credentials import CURRENT
-from services.access.readers import check_client_token, check_unit_active
-from services.access.statements import check_statement
+from services.common.access.credentials import CURRENT
+from services.common.access.readers import check_client_token, check_unit_active
+from services.common.access.statements import check_statement
 from services.door.admission import NotAdmittedError
 from thidua.client.evidence import (
     DownloadStatement,

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from datetime import datetime
 
-    from services.access.guard import AccessConfiguration
+    from services.common.access.guard import AccessConfiguration
     from services.notifications.mailer import Mailer
     from services.reporting.snapshot import ReadSnapshot
 

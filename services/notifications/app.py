@@ -14,9 +14,9 @@ from fastapi import FastAPI
 from fastapi.responses import JSONResponse
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.access.guard import AccessConfiguration
 from services.archive.event_source import EventSource, position_of
 from services.archive.store import SealedLog
+from services.common.access.guard import AccessConfiguration
 from services.notifications.api import api_routes
 from services.notifications.authentication import RequestRefusedError
 from services.notifications.endpoint_changes import apply_setting, note_invalid_setting

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.access.credentials import read_credentials
-from services.access.readers import AccessDenial, check_client_token
-from services.access.statements import check_request, check_statement
+from services.common.access.credentials import read_credentials
+from services.common.access.readers import AccessDenial, check_client_token
+from services.common.access.statements import check_request, check_statement
 from services.notifications.rules import code_of
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.registry.unit_queries import units_ended_by
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from fastapi import Request
 
-    from services.access.guard import AccessConfiguration
+    from services.common.access.guard import AccessConfiguration
     from services.reporting.snapshot import ReadSnapshot
 
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import structlog
 
-from services.failing_items import FailingItems
+from services.common.failing_items import FailingItems
 from services.notifications.cluster_roles import running_cycles
 from services.notifications.deadlines import is_digest_due, write_digests
 from services.notifications.news import ready_subjects, waiting_subjects, write_news

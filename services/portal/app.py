@@ -10,8 +10,8 @@ import structlog
 from fastapi import FastAPI
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.access.guard import AccessConfiguration
 from services.archive.store import SealedLog
+from services.common.access.guard import AccessConfiguration
 from services.portal.core.rendering.branding import Branding
 from services.portal.metrics import WebMetrics
 from services.portal.site import add_site

@@ -14,8 +14,8 @@ from fastapi import (
 from fastapi.responses import FileResponse, HTMLResponse
 from starlette.datastructures import MutableHeaders
 
-from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
+from services.common.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.portal.core.api_responses import ERROR_RESPONSES, complete_openapi
 from services.portal.core.desk.held_keys import capture_held_keys
 from services.portal.core.desk.scripts import script_routes

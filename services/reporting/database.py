@@ -32,10 +32,10 @@ from sqlalchemy import (
 from sqlalchemy.pool import StaticPool
 from sqlalchemy.schema import CreateIndex, conv
 
+from services.common.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from services.reporting import full_text
 from services.reporting.columns import METADATA, JsonText, integer_column
 from services.reporting.database_errors import install_error_classifier
-from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from thidua.errors import RetryError
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError
 

@@ -8,7 +8,7 @@ from typing import Annotated, Final
 
 from pydantic import Field, field_validator
 
-from services.access.settings import AccessSettings
+from services.common.access.settings import AccessSettings
 from thidua.language import both
 
 _IMAGE_TYPES: Final = (

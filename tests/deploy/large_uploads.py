@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from services.parser_runner import MEBIBYTE
+from services.common.parser_runner import MEBIBYTE
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from tests.deploy.proof import require

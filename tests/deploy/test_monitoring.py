@@ -11,7 +11,8 @@ import pytest
 import yaml
 
 from services.__main__ import PORTS
-from services.combined import ReportingMetrics
+from services.combined.app import ReportingMetrics
+from services.common.processes import APART, OPTIONAL, PROCESSES
 from services.door.metrics import DoorMetrics
 from services.notifications.metrics import NotificationMetrics
 from services.portal.metrics import WebMetrics
@@ -21,7 +22,6 @@ from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_status import BackupStatus
 from services.tools.operations.health.assessment import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
-from services.tools.runtime.factories import APART, OPTIONAL, PROCESSES
 from tests.deploy.stack import DEPLOY
 from tests.support.clock import real_now
 from thidua_server.service.metrics import DecidingMetrics, Figures

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import httpx
 import pytest
 
-from services.routing import PROXY, ROUTES, nginx_map, process_for_path
+from services.common.routing import PROXY, ROUTES, nginx_map, process_for_path
 from services.tools.runtime.proxy import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
 from tests.support.waiting import wait_until

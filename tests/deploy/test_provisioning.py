@@ -13,7 +13,7 @@ import pytest
 import redis
 import redis.asyncio
 
-from services.access.mode import read_mode, store_mode
+from services.common.access.mode import read_mode, store_mode
 from services.door.drafts import DraftStore, HandedOver
 from services.tools.operations.keys.retired_secrets import RetiredSecrets, hash_passwords
 from services.tools.operations.provisioning.private_files import password_digest

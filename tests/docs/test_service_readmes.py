@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from services.__main__ import PORTS
+from services.common.processes import FACTORIES
 from services.door.evidence import announcer
-from services.tools.runtime.factories import FACTORIES
 from tests.docs.service_readmes import readme_text, reporting_readme_text
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.registry import CONTRACTS

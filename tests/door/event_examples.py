@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from services.event_examples import EXAMPLES
+from services.common.event_examples import EXAMPLES
 from tests.shared.contracts.schemas import GOLDEN
 from thidua.contracts import CONTRACTS
 

@@ -9,9 +9,9 @@ import pytest
 from jsonschema import Draft202012Validator
 from pydantic import SecretStr
 
+from services.common.event_examples import EXAMPLES
 from services.door.app import create_app
 from services.door.settings import DoorSettings
-from services.event_examples import EXAMPLES
 from tests.door.event_examples import document_text
 from tests.door.stack import REAL
 from thidua.contracts import CONTRACTS

@@ -10,8 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import SecretStr
 
-from services.access.credentials import parse_bearer_token
-from services.access.publisher_tokens import read_tokens
+from services.common.access.credentials import parse_bearer_token
+from services.common.access.publisher_tokens import read_tokens
 from services.door.admission import NotAdmittedError
 from services.door.limits import (
     BURST_SECONDS,

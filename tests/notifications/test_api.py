@@ -8,11 +8,11 @@ from datetime import date
 import httpx
 import pytest
 
-from services.access.policy import AccessLevel, find_rule
+from services.common.access.policy import AccessLevel, find_rule
+from services.common.routing import process_for_path
 from services.notifications.app import create_app
 from services.notifications.settings import NotificationSettings
-from services.routing import process_for_path
-from tests.access.routes import routes_of
+from tests.common.access.routes import routes_of
 from tests.notifications.receivers import SENDER
 from tests.notifications.service import SITE
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, unit

@@ -12,7 +12,7 @@ import httpx
 import pytest
 from typer.testing import CliRunner
 
-from services.access.mode import read_mode
+from services.common.access.mode import read_mode
 from services.tools.operations.log.log_commands import app
 from services.tools.runtime.processes import System
 from services.tools.runtime.proxy import serve_proxy

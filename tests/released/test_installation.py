@@ -8,7 +8,7 @@ import httpx
 import pytest
 from sqlalchemy import select
 
-from services.access.mode import read_mode
+from services.common.access.mode import read_mode
 from services.notifications.letters import Site
 from services.notifications.outbox import Outbox
 from services.notifications.store import Store, addresses, endpoints, mails

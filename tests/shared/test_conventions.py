@@ -47,8 +47,8 @@ ALWAYS_BOTH_LANGUAGES = (
     # Descriptions in the documents of the HTTP and stream interfaces.
     "services/portal/",
     "services/door/",
-    "services/access/openapi.py",
-    "services/asyncapi.py",
+    "services/common/access/openapi.py",
+    "services/common/asyncapi.py",
     "services/reporting/log_process.py",
     # Files, alerts and statements, whose reader has chosen no language.
     "services/tools/auditing/exporting.py",

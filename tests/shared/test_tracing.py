@@ -257,7 +257,7 @@ async def test_failed_processing_of_entries_leaves_no_span(kept: Kept) -> None:
 
 def test_without_a_collector_no_exporter_is_loaded() -> None:
     program = (
-        "import sys, services.door.app, services.units.app, services.combined; "
+        "import sys, services.door.app, services.units.app, services.combined.app; "
         "from thidua_server.service.settings import Settings; from thidua_server.service.tracing import Tracing; "
         "assert Tracing.of(Settings(origin='so.example.vn/p0'), 'door') is None; "
         "sys.exit(any(name.startswith('opentelemetry.exporter') for name in sys.modules))"

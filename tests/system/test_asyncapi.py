@@ -9,7 +9,7 @@ from typing import Any
 
 from jsonschema import Draft202012Validator
 
-from services.asyncapi import DOCUMENT_PATH, KEY, asyncapi_json_text
+from services.common.asyncapi import DOCUMENT_PATH, KEY, asyncapi_json_text
 from services.door.event_types import describe_event_type
 from tests.archive.growing_log import growing_log
 from tests.reporting.year import year_2020

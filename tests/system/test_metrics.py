@@ -14,7 +14,7 @@ import pytest_asyncio
 from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
-from services.combined import create_app as reporting_app
+from services.combined.app import create_app as reporting_app
 from services.tools.operations.health.assessment import assess_health
 from services.tools.operations.status import (
     HealthPoller,

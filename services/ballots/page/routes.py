@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 from pydantic import Field
 
-from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
-from services.access.readers import KeyDirectory
-from services.access.settings import AccessSettings
 from services.ballots.page.queries import find_progress, find_running_ballots, find_setup, find_vote
 from services.ballots.page.site import page_routes, respond_without_loading_state
+from services.common.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
+from services.common.access.readers import KeyDirectory
+from services.common.access.settings import AccessSettings
 from thidua.clock import WallClock
 from thidua.deciding.log_index import datetime_from_ms
 from thidua_server.service.app import ServiceSettings

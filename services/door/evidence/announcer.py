@@ -23,11 +23,11 @@ from typing import TYPE_CHECKING, Any, Final, Literal
 
 import structlog
 
+from services.common.failing_items import FailingItems
 from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from services.door.evidence.citations import FileCitationIndex
 from services.door.evidence.recheck import PdfRecheckRequest, PdfRecheckResult
 from services.door.evidence.store import StoreFullError, StoreUnavailableError
-from services.failing_items import FailingItems
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms, to_ms
 from thidua.contracts import event_of, taken_by

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, BinaryIO, Final
 
-from services.parser_runner import MEBIBYTE, ParserLimitError, ParserRunner
+from services.common.parser_runner import MEBIBYTE, ParserLimitError, ParserRunner
 from thidua.file_types import detect_office_file_type, detect_type
 
 if TYPE_CHECKING:

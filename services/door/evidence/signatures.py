@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Final, NamedTuple
 
 import structlog
 
+from services.common.parser_runner import PARSERS, ParserFailedError, ParserLimitError
 from services.door.evidence.store import StoreDamagedError, translate_disk_full
-from services.parser_runner import PARSERS, ParserFailedError, ParserLimitError
 from thidua.clock import from_ms
 from thidua.contracts.units import SignatureCheck
 

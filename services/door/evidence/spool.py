@@ -17,13 +17,13 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, Final, Literal
 
+from services.common.parser_runner import ParserLimitError
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type
 from services.door.evidence.store import (
     translate_disk_full,
     upload_id,
 )
-from services.parser_runner import ParserLimitError
 from thidua.atomic_files import replacing
 from thidua.client.evidence import sha256_of
 from thidua.file_types import extension_matches

@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Final, TypeVar
 
 import structlog
 
+from services.common.failing_items import FailingItems
+from services.common.parser_runner import ParserLimitError
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type
 from services.door.evidence.migration import MigratingStore
@@ -25,8 +27,6 @@ from services.door.evidence.store import (
     deletion_lock,
     store_upload,
 )
-from services.failing_items import FailingItems
-from services.parser_runner import ParserLimitError
 from thidua.refusals import Code
 
 if TYPE_CHECKING:

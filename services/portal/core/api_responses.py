@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
 from pydantic import BaseModel, Field
 
-from services.access.openapi import declare_access_header
+from services.common.access.openapi import declare_access_header
 from services.portal.core.rendering.errors import PROBLEM
 from services.reporting.outdated_marks import OutdatedResult
 from services.reporting.projections.recording.records import Record

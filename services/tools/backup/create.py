@@ -73,7 +73,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.access.mode import Mode
+    from services.common.access.mode import Mode
     from services.door.evidence.bucket import BucketStore
     from services.tools.backup.replayed import Replayed
     from thidua.tlog.notes import Checkpoint

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
-from services.access.mode import Mode
+from services.common.access.mode import Mode
 from services.tools.backup.added_files import is_added
 from thidua.language import both, concat, english, join
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError

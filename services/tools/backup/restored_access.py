@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from dotenv import dotenv_values
 
-from services.access.mode import ACCESS, Mode, ModeDecision, decide_mode, read_mode
+from services.common.access.mode import ACCESS, Mode, ModeDecision, decide_mode, read_mode
 from services.tools.backup.added_files import list_own_files
 from services.tools.backup.create import CONFIGURATION
 from services.tools.backup.manifest import read_manifest

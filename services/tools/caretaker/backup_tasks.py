@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 import typer
 from redis.exceptions import RedisError
 
-from services.reporting.database_url import parse_database_url
+from services.common.database_url import parse_database_url
 from services.tools.backup.atomic_folder import DiskUse, TargetExistsError, has_hard_links
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.checking import verify_backup

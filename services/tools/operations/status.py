@@ -18,7 +18,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from pydantic import TypeAdapter
 from pydantic_settings import BaseSettings, SettingsConfigDict
 
-from services.access.mode import LABELS
+from services.common.access.mode import LABELS
 from services.tools.operations.health.assessment import (
     CARETAKER,
     COMBINED_REPORTING,

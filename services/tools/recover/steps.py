@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import make_url
 
-from services.access.mode import read_mode, store_mode
+from services.common.access.mode import read_mode, store_mode
 from services.notifications.backup import has_addresses
 from services.tools.backup.commands import BackupSettings
 from services.tools.backup.restore import OPENING, format_contents, run_restore

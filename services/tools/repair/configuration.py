@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from dotenv import dotenv_values, set_key
 from dotenv.parser import parse_stream
 
-from services.access.mode import ACCESS, ACCESS_FILE, LABELS, Mode, read_mode, store_mode
+from services.common.access.mode import ACCESS, ACCESS_FILE, LABELS, Mode, read_mode, store_mode
 from services.tools.backup.key_checks import find_genesis_folder
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import (

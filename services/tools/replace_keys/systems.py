@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol
 
-from services.access.mode import ACCESS, read_mode
+from services.common.access.mode import ACCESS, read_mode
 from services.tools.operations.keys.retired_secrets import RetiredSecrets, hash_passwords
 from services.tools.operations.provisioning.secrets_folder import FOUNDING
 from services.tools.operations.stores.store_address import is_bundled

@@ -27,7 +27,7 @@ from multiprocessing.reduction import recv_handle, send_handle
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, Final, NoReturn
 
-from services.tools.runtime.factories import import_services
+from services.common.processes import import_services
 from thidua.language import both
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ import uvicorn
 from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response, StreamingResponse
 
-from services.routing import process_for_path
+from services.common.routing import process_for_path
 from services.tools.runtime.connection_pool import ConnectionStack
 from thidua.errors import ThiduaError
 from thidua.language import both
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
     from starlette.types import ASGIApp, Receive, Scope, Send
 
-    from services.routing import Process
+    from services.common.routing import Process
 
 UNAVAILABLE: Final = (
     "Hệ thống đang khởi động lại hoặc tạm dừng. Hãy thử lại sau ít giây; nếu vẫn chưa được, hãy báo người vận hành.\n"

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
-from services.access.mode import ACCESS
 from services.ballots.domain import JUDGE as BALLOTS
+from services.common.access.mode import ACCESS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.reporting.database import sqlite_url
 from services.reporting.temporary_rebuilds import fingerprints_of_log

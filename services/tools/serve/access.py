@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING
 
 from dotenv import set_key
 
-from services.access.mode import (
+from services.common.access.mode import (
     ACCESS,
     Mode,
     decide_mode,
     read_mode,
     store_mode,
 )
-from services.access.settings import configured_mode
+from services.common.access.settings import configured_mode
 from services.tools.serve.settings import read_settings
 from services.tools.setup.identity import ORIGIN
 

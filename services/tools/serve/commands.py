@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Annotated, Final
 import httpx
 import typer
 
-from services.access.mode import ACCESS, LABELS, Mode
-from services.access.settings import configured_mode
+from services.common.access.mode import ACCESS, LABELS, Mode
+from services.common.access.settings import configured_mode
 from services.tools.backup.unfinished_restore import RestoreUnfinishedError, check_finished
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.policy_file import prepare_paper_record

@@ -8,7 +8,7 @@ from unicodedata import normalize
 
 from dotenv import set_key
 
-from services.access.mode import ACCESS, Mode
+from services.common.access.mode import ACCESS, Mode
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.new_log import (
     LogLostError,

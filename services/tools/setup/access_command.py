@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from services.access.mode import ACCESS, LABELS, Mode, read_mode, store_mode
+from services.common.access.mode import ACCESS, LABELS, Mode, read_mode, store_mode
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.setup.commands import Home
 from thidua.cli.answers import note

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import httpx
 import typer
 
-from services.access.mode import ACCESS, parse_mode, store_mode
+from services.common.access.mode import ACCESS, parse_mode, store_mode
 from services.tools.operations.founding.new_log import (
     RECORD,
     check_commit_point_unused,

@@ -25,7 +25,7 @@ from starlette.responses import (
 )
 from starlette.routing import Route
 
-from services.access.mode import ACCESS, Mode
+from services.common.access.mode import ACCESS, Mode
 from services.portal.core import rendering
 from services.tools.operations.health.awaited_setup import NOT_SET_UP, SHOW_LINK
 from services.tools.operations.suggestions import Installation

@@ -32,7 +32,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.exc import ArgumentError, SQLAlchemyError
 
-from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
+from services.common.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from thidua.client.personal_data import DisclosedRow
 from thidua.errors import RejectError, RetryError
 from thidua.language import both, concat

@@ -11,11 +11,11 @@ import pytest
 from cryptography import x509
 from pydantic import SecretStr
 
+from services.common.parser_runner import MEBIBYTE, ParserRunner
 from services.door.evidence import pdf_signatures, signatures
 from services.door.evidence.signatures import Signature, SignatureReader
 from services.door.evidence.store import FileUsageRecord, FolderStore
 from services.door.settings import DoorSettings
-from services.parser_runner import MEBIBYTE, ParserRunner
 from tests.door.evidence.sender import STORED, Sender
 from tests.door.evidence.signed_files import (
     OFFICE,

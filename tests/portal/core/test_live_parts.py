@@ -7,7 +7,7 @@ import httpx
 import pytest
 from fastapi import FastAPI
 
-from services.access.guard import READER
+from services.common.access.guard import READER
 from services.portal.core import live_parts
 from services.portal.core.live_parts import LiveParts, Part, PollParameters
 from services.portal.core.log_watcher import LogWatcher

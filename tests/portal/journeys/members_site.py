@@ -5,12 +5,12 @@ from email.utils import parsedate_to_datetime
 
 import httpx
 
-from services.access.guard import AccessConfiguration
 from services.archive.fingerprint_publishing import (
     current_fingerprints_if_at_position,
     publish_fingerprints,
 )
 from services.ballots.page.routes import build_voting_page_routes
+from services.common.access.guard import AccessConfiguration
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
 from tests.portal.support.sitting import open_key
 from tests.support.clock import real_now

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 from fastapi import FastAPI
 
-from services.access.guard import AccessConfiguration
 from services.archive.store import Archive, SealedLog
+from services.common.access.guard import AccessConfiguration
 from services.door.responses import logged_event_response
 from services.portal.core.ledger.dry_run import run_event
 from services.portal.core.ledger.ledger import Ledger, LiveLedger

@@ -8,7 +8,7 @@ from typing import Any
 
 from pydantic.json_schema import models_json_schema
 
-from services.asyncapi import ReleasedSchemaNames
+from services.common.asyncapi import ReleasedSchemaNames
 from thidua.contracts import CONTRACTS
 
 GOLDEN = Path(__file__).parent / "golden"

@@ -13,7 +13,7 @@ import pytest
 from pydantic import BaseModel
 
 import thidua
-from services.event_examples import example_events
+from services.common.event_examples import example_events
 from tests.shared.exported_events import exported
 from tests.shared.publishing.pretend import SUBJECT
 from thidua.client.door_client import Reply

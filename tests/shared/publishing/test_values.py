@@ -42,7 +42,9 @@ def test_results_reads_and_events_survive_a_copy(client, clone):
 @pytest.mark.parametrize("clone", CLONES)
 def test_the_data_of_every_event_type_survives_a_copy(client, clone):
     envelope = json.loads(client.deliver(REPORT, YEAR).to_json())
-    examples = json.loads((ROOT / "services/event_examples.json").read_text(encoding="utf-8"))
+    examples = json.loads(
+        (ROOT / "services/common/event_examples.json").read_text(encoding="utf-8")
+    )
     for name, example in examples.items():
         event = FeedEvent.model_validate(envelope | {"type": name, "data": example["data"]})
         assert clone(event.data) == event.data != example["data"]

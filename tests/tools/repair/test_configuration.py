@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from services.access.mode import read_mode, store_mode
+from services.common.access.mode import read_mode, store_mode
 from services.tools.operations.founding.new_log import plan_new_log, write_genesis_record
 from services.tools.operations.health.damage import DamagedDataError, NoIntactCopyError
 from services.tools.repair.configuration import check_secrets

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from services.event_examples import example_events
+from services.common.event_examples import example_events
 from tests.units.scenarios import ruled
 from thidua.contracts import CONTRACTS
 

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi.responses import HTMLResponse
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
-from services.access.guard import READER
 from services.archive.integrity import RollbackSigns, read_integrity_problems
 from services.archive.restores import Restore, read_unannounced_restores
+from services.common.access.guard import READER
 from services.portal.core.rendering.branding import LOGO_URL, Branding
 from services.portal.core.rendering.downloads import PageDownloads, RenderedPage
 from services.portal.core.rendering.elements import Elements

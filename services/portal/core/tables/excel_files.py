@@ -11,7 +11,7 @@ from starlette.datastructures import UploadFile
 from starlette.exceptions import HTTPException
 from starlette.formparsers import MultiPartException
 
-from services.parser_runner import PARSERS
+from services.common.parser_runner import PARSERS
 from services.portal.core.documents.packing import MEDIA
 from services.portal.core.request_size import announced_size
 from thidua.excel.container import MAX_FILE

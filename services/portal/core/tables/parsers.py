@@ -6,7 +6,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.parser_runner import MEBIBYTE, PARSERS, ParserLimitError
+from services.common.parser_runner import MEBIBYTE, PARSERS, ParserLimitError
 from services.portal.core.tables.grids import parse_grids
 from thidua.excel.checking import Report, check
 from thidua.excel.evidence import FoundFile, nowhere

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Header, Query, Request, Response
 from fastapi.responses import HTMLResponse, JSONResponse, RedirectResponse
 
-from services.access.guard import READER
+from services.common.access.guard import READER
 from services.pledges import queries as pledges
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.held_keys import held_authority_kid

@@ -34,7 +34,7 @@ from thidua.refusals import Code, problem
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-_ASYNCAPI: Final = Path(__file__).parents[3] / "asyncapi.json"
+_ASYNCAPI: Final = Path(__file__).parents[3] / "common" / "asyncapi.json"
 _REPEATABLE: Final = ("type", "cluster", "unit")
 _NO_STORE: Final = {"cache-control": "no-store"}
 

@@ -7,7 +7,7 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.event_examples import example_events
+from services.common.event_examples import example_events
 from services.portal.core.rendering.navigation import EVENT_CATALOGUE
 from services.portal.features.help.guide_files import render_description
 from thidua.contracts import service_of, wire_names

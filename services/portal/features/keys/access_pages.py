@@ -11,8 +11,8 @@ from fastapi import APIRouter, Request, Response
 from fastapi.responses import JSONResponse, RedirectResponse
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.access.guard import problem_response
-from services.access.readers import KeyDirectory
+from services.common.access.guard import problem_response
+from services.common.access.readers import KeyDirectory
 from services.portal.core.desk.issued_tokens import valid_tokens
 from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.rendering.errors import NotFoundError

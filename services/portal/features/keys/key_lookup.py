@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.access.readers import check_unit_active
+from services.common.access.readers import check_unit_active
 from services.portal.core.rendering.formatting import Formatter
 from services.reporting.projections.keys.invitations import find_invitations
 from thidua.clock import local_day

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final, Literal
 
-from services.access.mode import Mode
+from services.common.access.mode import Mode
 from services.tools.operations.health.backup_marker import BackupMarker
 from services.tools.operations.health.backup_report import (
     BACKUP_NOT_COPIED,

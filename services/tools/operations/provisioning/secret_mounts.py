@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.access.mode import ACCESS_FILE
+from services.common.access.mode import ACCESS_FILE
 
 if TYPE_CHECKING:
     from pathlib import Path

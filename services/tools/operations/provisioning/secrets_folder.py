@@ -14,7 +14,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
-from services.access.mode import ACCESS_FILE, Mode, ModeDecision, decide_mode, read_mode, store_mode
+from services.common.access.mode import (
+    ACCESS_FILE,
+    Mode,
+    ModeDecision,
+    decide_mode,
+    read_mode,
+    store_mode,
+)
 from services.tools.operations.founding.founding_record import (
     GenesisRecord,
     generate_log_name,

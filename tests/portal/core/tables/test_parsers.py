@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from services.parser_runner import MEBIBYTE, ParserRunner
+from services.common.parser_runner import MEBIBYTE, ParserRunner
 from services.portal.core.tables import parsers
 from thidua.excel.faults import SheetCode, WorkbookError
 

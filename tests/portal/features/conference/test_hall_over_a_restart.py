@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
-from services.access.credentials import ACCESS_COOKIE
+from services.common.access.credentials import ACCESS_COOKIE
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.secret_ballots import with_secret_ballots
 from tests.shared.browser.threads import browser_sandbox

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 from sqlalchemy import create_engine, make_url, text
 
-from services.access.credentials import ACCESS_COOKIE
+from services.common.access.credentials import ACCESS_COOKIE
 from services.tools.scenarios.format import read_scenario
 from tests.shared.browser.axe import barriers
 from tests.shared.browser.threads import browser_sandbox

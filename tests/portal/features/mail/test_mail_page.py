@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
+from services.common.routing import process_for_path
 from services.notifications.app import create_app
 from services.notifications.settings import NotificationSettings
-from services.routing import process_for_path
 from tests.portal.support.open_desk import OpenDesk
 
 pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]

@@ -8,10 +8,10 @@ import httpx
 import pytest
 from starlette.responses import Response
 
-from services.access.credentials import Credentials
-from services.access.guard import AccessConfiguration, AccessControlMiddleware
-from services.access.readers import KeyDirectory, Reader, identify_reader
-from services.access.statements import check_statement
+from services.common.access.credentials import Credentials
+from services.common.access.guard import AccessConfiguration, AccessControlMiddleware
+from services.common.access.readers import KeyDirectory, Reader, identify_reader
+from services.common.access.statements import check_statement
 from thidua.client.access import MAX_SESSION_SECONDS, SESSION_TYPE, read_token_digest
 from thidua.client.evidence import RequestStatement
 from thidua.client.identity import Identity, UnsetError

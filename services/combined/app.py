@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from fastapi import FastAPI
 
-from services.access.guard import AccessConfiguration
 from services.archive.app import ArchiveComponent
 from services.archive.metrics import ArchiveMetrics
 from services.archive.settings import ReportingSettings
+from services.common.access.guard import AccessConfiguration
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.app import add_subscriber

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pydantic import ValidationError
 
-from services.access.publisher_tokens import is_publisher_token_missing
+from services.common.access.publisher_tokens import is_publisher_token_missing
 from thidua.client.access import (
     MAX_SESSION_SECONDS,
     READ_TOKEN_PREFIX,
@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from datetime import date, datetime
 
-    from services.access.credentials import Credentials
-    from services.access.publisher_tokens import TokenDigests
+    from services.common.access.credentials import Credentials
+    from services.common.access.publisher_tokens import TokenDigests
     from thidua.deciding.registry import Key, Registry
 
 _SKEW_SECONDS: Final = 300

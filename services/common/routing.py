@@ -40,7 +40,7 @@ ROUTES: Final = (
 )
 """The explicit routes. ``web`` serves all other paths: the pages, the workspace, their API and the archive."""
 
-PROXY: Final = Path(__file__).parents[1] / "deploy" / "proxy" / "routes.conf"
+PROXY: Final = Path(__file__).parents[2] / "deploy" / "proxy" / "routes.conf"
 
 
 def process_for_path(path: str) -> Process | None:
@@ -54,7 +54,7 @@ def process_for_path(path: str) -> Process | None:
 
 def nginx_map() -> str:
     """Render the routing table as the body of an nginx ``map`` from paths to processes."""
-    lines = ["# Written by `make golden` out of services/routing.py."]
+    lines = ["# Written by `make golden` out of services/common/routing.py."]
     for path, process in ROUTES:
         pattern = f"^{path}" if path.endswith("/") else f"^{path}(/|$)"
         lines.append(f'"~{pattern}" {process or "nobody"};')

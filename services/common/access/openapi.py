@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from services.access.policy import AccessLevel, required_level
+from services.common.access.policy import AccessLevel, required_level
 from thidua.client.access import CHALLENGE
 
 _SCHEME: Final = "access"

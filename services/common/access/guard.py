@@ -13,9 +13,9 @@ from starlette.datastructures import Headers, MutableHeaders
 from starlette.responses import JSONResponse, Response
 from starlette.types import Scope
 
-from services.access.credentials import CURRENT, Credentials, read_credentials
-from services.access.policy import AccessLevel, required_level
-from services.access.readers import AccessDenial, KeyDirectory, Reader, identify_reader
+from services.common.access.credentials import CURRENT, Credentials, read_credentials
+from services.common.access.policy import AccessLevel, required_level
+from services.common.access.readers import AccessDenial, KeyDirectory, Reader, identify_reader
 from thidua.client.access import CHALLENGE
 from thidua.clock import WallClock
 from thidua.refusals import Code, problem
@@ -23,8 +23,8 @@ from thidua.refusals import Code, problem
 if TYPE_CHECKING:
     from starlette.types import ASGIApp, Message, Receive, Send
 
-    from services.access.publisher_tokens import TokenDigests
-    from services.access.settings import AccessSettings
+    from services.common.access.publisher_tokens import TokenDigests
+    from services.common.access.settings import AccessSettings
 
 DirectorySource: TypeAlias = Callable[[], Awaitable[KeyDirectory | None]]
 """A function that returns a process's current view of the registries, or ``None`` if it has none yet."""

@@ -11,16 +11,16 @@ import pytest_asyncio
 from starlette.datastructures import Headers
 from starlette.responses import JSONResponse
 
-from services.access.guard import AccessConfiguration, AccessControlMiddleware
-from services.access.policy import AccessLevel, find_rule
-from services.access.readers import KeyDirectory
 from services.archive.store import Archive
 from services.ballots.page.routes import BallotsSettings
+from services.common.access.guard import AccessConfiguration, AccessControlMiddleware
+from services.common.access.policy import AccessLevel, find_rule
+from services.common.access.readers import KeyDirectory
+from services.common.routing import process_for_path
 from services.portal.app import create_web
 from services.reporting.database import open_engine
 from services.reporting.settings import ArchiveReaderSettings
-from services.routing import process_for_path
-from tests.access.routes import routes_of
+from tests.common.access.routes import routes_of
 from tests.door.stack import (
     APPS,
     AUTHORITY,
@@ -167,7 +167,7 @@ async def test_every_route_has_a_policy_and_only_the_intended_ones_are_open(inst
     for process, app in installation.apps.items():
         for method, pattern, path in routes_of(app):
             rule = find_rule(method, path)
-            assert rule is not None, f"add {method} {pattern} to services/access/policy.py"
+            assert rule is not None, f"add {method} {pattern} to services/common/access/policy.py"
             assert rule.level is not AccessLevel.OPERATOR or process_for_path(path) != process, (
                 pattern
             )

@@ -3,9 +3,9 @@
 import pytest
 from typer.testing import CliRunner
 
-from services.access.guard import AccessConfiguration
-from services.access.mode import read_mode, store_mode
-from services.access.settings import AccessSettings
+from services.common.access.guard import AccessConfiguration
+from services.common.access.mode import read_mode, store_mode
+from services.common.access.settings import AccessSettings
 from services.tools.backup.commands import BackupSettings
 from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
 from services.tools.backup.restored_access import restored_mode

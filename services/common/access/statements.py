@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING, Final
 
-from services.access.readers import AccessDenial, check_office_key
+from services.common.access.readers import AccessDenial, check_office_key
 from thidua.client.evidence import MOST_SECONDS
 from thidua.errors import SignatureError
 from thidua.refusals import Code

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 from pydantic import SecretStr
 
-from services.access.mode import ACCESS, Mode, parse_mode
-from services.access.publisher_tokens import TokenDigests, read_tokens
+from services.common.access.mode import ACCESS, Mode, parse_mode
+from services.common.access.publisher_tokens import TokenDigests, read_tokens
 from thidua.errors import SettingsError
 from thidua_server.service.settings import Settings
 

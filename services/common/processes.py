@@ -12,7 +12,7 @@ PROCESSES: Final = {
     "units": "services.units.app:create_app",
     "ballots": "services.ballots.app:create_app",
     "pledges": "services.pledges.app:create_app",
-    "reporting": "services.combined:create_app",
+    "reporting": "services.combined.app:create_app",
 }
 """The application factory of each process, by name."""
 

@@ -23,11 +23,11 @@ from services.archive.outgoing import outgoing_event
 from services.archive.settings import ReportingSettings
 from services.ballots.app import create_app as ballots_app
 from services.ballots.page.routes import BallotsSettings
-from services.combined import create_app as reporting_app
+from services.combined.app import create_app as reporting_app
+from services.common.event_examples import example_events
 from services.door.app import create_app as door_app
 from services.door.event_types import summarize_event_type
 from services.door.settings import DoorSettings
-from services.event_examples import example_events
 from services.pledges.app import create_app as pledges_app
 from services.reporting.withholding import TextMask
 from services.units.app import create_app as units_app

@@ -1,0 +1,1 @@
+"""The process ``reporting``, which runs projector, archive and portal together."""
