@@ -194,7 +194,7 @@ message-db: $(STAMP)
 
 golden: $(STAMP)
 	@$(BIN)/python -m tests.shared.contracts.schemas
-	@$(BIN)/python -m services.reporting.releases
+	@$(BIN)/python -m services.reporting.projector.releases
 	@$(BIN)/python -m tests.released.frozen
 	@$(BIN)/python -m services.common.routing
 	@$(BIN)/python -m tests.shared.exported_events

@@ -26,7 +26,7 @@ READERS = {
     "services/tools/auditing/equal_totals.py",
     # The read model that stores the statuses, and its rows as the API lists them
     "services/reporting/projections/officers/officers.py",
-    "services/reporting/projections/officers/seats.py",
+    "services/reporting/queries/officers/seats.py",
 }
 
 

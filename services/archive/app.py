@@ -22,7 +22,11 @@ from services.archive.self_check import self_check_task
 from services.archive.settings import ReportingSettings
 from services.archive.store import Archive
 from services.archive.table_check import table_check_task
-from services.reporting.database import all_generations, has_bookkeeping_tables, read_transaction
+from services.reporting.engine.database import (
+    all_generations,
+    has_bookkeeping_tables,
+    read_transaction,
+)
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock

@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.archive.outgoing import OutgoingEvent, outgoing_event
 from services.archive.pending_takedowns import PendingTakedowns
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.engine.withholding import TextMask, load_mask
 from services.reporting.projections.keys.invitations import invitations
 from services.reporting.projections.keys.keys import keys
-from services.reporting.projections.registry.members import list_cluster_members
 from services.reporting.projections.registry.units import clusters, units
 from services.reporting.projections.takedowns import withheld_positions
-from services.reporting.projections.year.audiences import list_audience
-from services.reporting.snapshot import read_snapshot
-from services.reporting.withholding import TextMask, load_mask
+from services.reporting.queries.registry.members import list_cluster_members
+from services.reporting.queries.year.audiences import list_audience
 from thidua.client.feed import FeedFilter, FeedPage, HistoryLostError
 from thidua.errors import RejectError, RetryError
 from thidua.log import read_entry
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.archive.store import SealedLog
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.tlog.tiles import TileFolder
 
 START: Final = "0"

@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Final
 
 import structlog
 
-from services.reporting.as_of import read_models_as_of
-from services.reporting.fingerprint import (
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.projector.as_of import read_models_as_of
+from services.reporting.projector.fingerprint import (
     IDLE_TIME_RATIO,
     fingerprints_of_snapshot,
     is_built_by_this_release,
     projection_versions,
 )
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.atomic_files import write_whole
 from thidua.tlog.prints import FOLDER, PublishedPrints
 from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.gatekeeper import has_commit_point
-from services.reporting.database import has_bookkeeping_tables
+from services.reporting.engine.database import has_bookkeeping_tables
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projections.log.entries import timeline
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.log import read_entry
 from thidua.signing import parse_jws
 from thidua_server.service.store_faults import StoreFault, fault_of

@@ -19,7 +19,7 @@ from thidua.signing.jws import read_accepted_jws
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from services.reporting.withholding import TextMask
+    from services.reporting.engine.withholding import TextMask
     from thidua.log import Entry
 
 _COPIED_ATTRIBUTES: Final = (

@@ -16,12 +16,12 @@ import structlog
 
 from services.archive.check_results import read_checks
 from services.archive.fingerprint_publishing import are_fingerprints_published
-from services.reporting.fingerprint import (
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.projector.fingerprint import (
     fingerprints_of_snapshot,
     is_built_by_this_release,
     projection_versions,
 )
-from services.reporting.snapshot import read_snapshot
 from thidua.atomic_files import write_whole
 from thidua.audit.checks import Verdict
 from thidua.clock import format_instant

@@ -29,7 +29,7 @@ from services.door.app import create_app as door_app
 from services.door.event_types import summarize_event_type
 from services.door.settings import DoorSettings
 from services.pledges.app import create_app as pledges_app
-from services.reporting.withholding import TextMask
+from services.reporting.engine.withholding import TextMask
 from services.units.app import create_app as units_app
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import CONTRACTS, SERVICES

@@ -28,7 +28,7 @@ from services.notifications.outbox import enqueue
 from services.notifications.rules import code_of
 from services.notifications.smtp import is_address
 from services.notifications.store import addresses
-from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.clock import from_ms, local_day, to_ms
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
     from services.common.access.guard import AccessConfiguration
     from services.notifications.mailer import Mailer
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 PATH: Final = "/v1/notifications"
 _MAX_BODY_BYTES: Final = 2000

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.members import list_clusters_of_unit
 from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.year.audiences import list_active_members
 from services.reporting.projections.year.cycles import Cycle, all_cycles, cycles
+from services.reporting.queries.registry.members import list_clusters_of_unit
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.year.audiences import list_active_members
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import wire_names
 from thidua.contracts.recording import RecordingEnded, RecordingGranted
@@ -19,7 +19,7 @@ from thidua.contracts.recording import RecordingEnded, RecordingGranted
 if TYPE_CHECKING:
     from datetime import date, datetime
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def running_cycles(read: ReadSnapshot) -> list[Cycle]:

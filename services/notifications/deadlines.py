@@ -18,15 +18,15 @@ from services.notifications.letters import Item, describe_deadline, digest_lette
 from services.notifications.outbox import enqueue
 from services.notifications.rules import task_link
 from services.notifications.store import set_variable
-from services.reporting.progress import REMINDER_PERIOD
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.members import read_registry
 from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import find_rulebook
-from services.reporting.projections.scoring.score_queries import list_cross_check_teams
-from services.reporting.projections.year.audiences import list_active_members
-from services.reporting.projections.year.board import read_progress_board
+from services.reporting.queries.progress import REMINDER_PERIOD
+from services.reporting.queries.registry.members import read_registry
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.scoring.score_queries import list_cross_check_teams
+from services.reporting.queries.year.audiences import list_active_members
+from services.reporting.queries.year.board import read_progress_board
 from thidua.clock import LOCAL, local_day
 from thidua.deciding.registry import Frame, heirs, members_since
 from thidua.words.codes import WORDS
@@ -36,8 +36,8 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.notifications.store import Store
-    from services.reporting.progress import PendingStep
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
+    from services.reporting.queries.progress import PendingStep
 
 DIGEST_HOUR: Final = 7
 """The local hour from which a day's digest is sent."""

@@ -10,8 +10,8 @@ from thidua.contracts import units as u
 from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 _DERIVED_RESULTS: Final[dict[type[EventData], tuple[str, ...]]] = {

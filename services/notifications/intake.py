@@ -30,8 +30,8 @@ from services.notifications.store import (
     notices,
     set_variable,
 )
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.log.entries import timeline
-from services.reporting.snapshot import read_snapshot
 from thidua.client.feed import GapFiller, HistoryLostError
 from thidua.clock import to_ms
 from thidua.contracts import wire_names

@@ -15,7 +15,7 @@ from thidua.text import display_date
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from services.reporting.progress import PendingStep
+    from services.reporting.queries.progress import PendingStep
 
 MAX_ITEMS: Final = 15
 """The number of items listed under one heading; the rest are only counted."""

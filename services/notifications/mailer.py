@@ -12,9 +12,9 @@ from services.common.failing_items import FailingItems
 from services.notifications.cluster_roles import running_cycles
 from services.notifications.deadlines import is_digest_due, write_digests
 from services.notifications.news import ready_subjects, waiting_subjects, write_news
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.registry.unit_queries import units_ended_by
-from services.reporting.snapshot import read_snapshot
+from services.reporting.queries.registry.unit_queries import units_ended_by
 from thidua.clock import local_day
 from thidua.deciding.registry import Frame
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from services.archive.event_source import EventSource
     from services.notifications.store import Store
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 log = structlog.get_logger(__name__)
 

@@ -32,11 +32,11 @@ from services.notifications.store import mailed_events, notices
 from services.notifications.vacancies import take_new_requests
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.registry.members import read_registry, read_year_dates
 from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.year.audiences import list_audience
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.registry.members import read_registry, read_year_dates
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.year.audiences import list_audience
 from thidua.clock import local_day, parse_instant, to_ms
 from thidua.deciding.registry import heirs
 
@@ -47,8 +47,8 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection
 
     from services.notifications.store import Store
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.snapshot import ReadSnapshot
 
 QUIET_SECONDS: Final = 120
 MAX_WAIT_FACTOR: Final = 10

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.notifications.rules import linked_task
-from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
-from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.year.cycles import find_cycle, has_registered, was_opened_by
+from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.queries.scoring.score_queries import read_unit_scores
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -17,8 +17,8 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.snapshot import ReadSnapshot
 
 
 def can_be_met(read: ReadSnapshot, link: str, entry: TimelineEntry, owner: str) -> bool:

@@ -33,7 +33,7 @@ from services.notifications.smtp import (
     UnconfirmedError,
 )
 from services.notifications.store import addresses, mails, set_variable
-from services.reporting.withholding import WITHHELD
+from services.reporting.engine.withholding import WITHHELD
 from thidua.clock import from_ms, to_ms
 
 if TYPE_CHECKING:

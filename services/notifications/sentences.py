@@ -6,33 +6,33 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.log.timeline import recorded_facts
-from services.reporting.projections.officers.seat_sentences import describe_duty
-from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import (
     find_rulebook,
     is_registration_required,
     title_names,
 )
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import list_adjustments, read_unit_scores
-from services.reporting.projections.voting.ballot_queries import (
+from services.reporting.projections.voting.outdated import find_annulment
+from services.reporting.projections.year.cycles import has_registered
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.queries.officers.seat_sentences import describe_duty
+from services.reporting.queries.officers.seats import read_seats
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.scoring.score_queries import list_adjustments, read_unit_scores
+from services.reporting.queries.voting.ballot_queries import (
     ballot_details,
     ballot_names,
     ballot_summaries,
 )
-from services.reporting.projections.voting.conclusion import (
+from services.reporting.queries.voting.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
 )
-from services.reporting.projections.voting.outdated import find_annulment
-from services.reporting.projections.year.cycles import has_registered
 from thidua.clock import parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
@@ -47,8 +47,8 @@ from thidua.words.codes import WORDS
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.words.terms import Terms
 

@@ -23,7 +23,12 @@ from sqlalchemy import (
 )
 from sqlalchemy.dialects.sqlite import insert
 
-from services.reporting.database import open_engine, read_transaction, sqlite_url, write_transaction
+from services.reporting.engine.database import (
+    open_engine,
+    read_transaction,
+    sqlite_url,
+    write_transaction,
+)
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager

@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Final
 from services.notifications.letters import HEADINGS, Item
 from services.notifications.rules import linked_action, task_link
 from services.notifications.store import get_variable, set_variable
-from services.reporting.projections.conference.standing import is_meeting_awaited
 from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.officers.seat_sentences import describe_cause, describe_duty
-from services.reporting.projections.officers.seats import read_seats
-from services.reporting.projections.registry.members import read_year_dates
 from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.voting.ballot_queries import ballot_summaries
+from services.reporting.queries.conference.standing import is_meeting_awaited
+from services.reporting.queries.officers.seat_sentences import describe_cause, describe_duty
+from services.reporting.queries.officers.seats import read_seats
+from services.reporting.queries.registry.members import read_year_dates
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.voting.ballot_queries import ballot_summaries
 from thidua.contracts import ballots as b
 from thidua.contracts.subject import parse_subject
 from thidua.words.codes import WORDS
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Connection
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua_server.rules.seats import Seat
 
 _ASKED: Final = "asked_seats"

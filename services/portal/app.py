@@ -15,9 +15,9 @@ from services.common.access.guard import AccessConfiguration
 from services.portal.core.rendering.branding import Branding
 from services.portal.metrics import WebMetrics
 from services.portal.site import add_site
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.log_process import engine_from_settings, new_app
 from services.reporting.settings import ArchiveReaderSettings
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua_server.service.health_routes import tell_health
 from thidua_server.service.store_faults import StoreFault, StoreRefusedError, fault_of
 

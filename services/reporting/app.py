@@ -17,9 +17,9 @@ from sqlalchemy import Engine
 
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.projector import Projector
+from services.reporting.projector.live import Projector
+from services.reporting.projector.rebuild import BATCH_SIZE
 from services.reporting.projector_component import ProjectorComponent
-from services.reporting.rebuild import BATCH_SIZE
 from services.reporting.settings import ArchiveReaderSettings
 from thidua_server.service.decoders import decode_log_entries
 from thidua_server.service.in_order import BATCHES_WITHOUT_GROUP, OrderedReader, OrderedRouter

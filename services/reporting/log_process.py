@@ -10,7 +10,7 @@ import structlog
 from fastapi import FastAPI
 from faststream.redis import RedisBroker
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.reporting.settings import ArchiveReaderSettings
 from thidua.garbage_collection import collect_seldom
 from thidua.log import Names

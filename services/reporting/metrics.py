@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
 
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projections.keys.keys import (
     list_authority_key_changes,
     list_server_side_keys,
 )
 from services.reporting.projections.log.parked import parked
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.clock import parse_instant
 from thidua_server.service.key_label import key_label
 from thidua_server.service.metrics import Figures, Metrics

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.exc import OperationalError
 
 from services.reporting.metrics import ProjectorMetrics
-from services.reporting.projector import Backlog, DatabaseUnavailableError, Projector
-from services.reporting.trimmed_entries import project_trimmed_entries
+from services.reporting.projector.live import Backlog, DatabaseUnavailableError, Projector
+from services.reporting.projector.trimmed_entries import project_trimmed_entries
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -4,7 +4,7 @@ from contextlib import contextmanager
 
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.reporting.archives import archive_in
 from tests.reporting.entries import MINISTRY, Entries, unit
 from tests.reporting.year import founding, spring

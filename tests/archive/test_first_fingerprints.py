@@ -2,8 +2,8 @@
 
 from services.archive.fingerprint_publishing import fingerprint_task
 from services.archive.store import Archive
-from services.reporting.database import open_engine
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 from tests.audit.signed_log import ORIGIN, signed_log
 from thidua.audit.authentic import Authenticity
 from thidua.tlog.prints import FOLDER, read_prints

@@ -16,10 +16,10 @@ from services.archive.gatekeeper import WriteGateController
 from services.archive.sealing import LogArchiver
 from services.archive.store import Archive
 from services.reporting.app import add_subscriber
-from services.reporting.database import open_engine
-from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.engine.database import open_engine
 from services.reporting.log_process import LogConnections
 from services.reporting.metrics import ProjectorMetrics
+from services.reporting.projector.fingerprint import compute_fingerprints
 from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
 from tests.support.waiting import until
 from thidua.log.names import Names

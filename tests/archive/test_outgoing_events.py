@@ -9,7 +9,7 @@ import pytest
 
 from services.archive.outgoing import outgoing_event
 from services.archive.pending_takedowns import TakedownsPendingError
-from services.reporting.withholding import WITHHELD, TextMask
+from services.reporting.engine.withholding import WITHHELD, TextMask
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.portal.features.takedowns.withheld_year import MARKER, withheld_year
 from tests.reporting.entries import MINISTRY, unit

@@ -16,7 +16,7 @@ from services.archive.check_results import (
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.self_check import SelfCheckError, is_verification_due, verify_archive
 from services.archive.store import Archive, SealedLog
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 from services.tools.operations.founding.new_log import (
     CHECKPOINT_KEY,
     load_or_create_key,

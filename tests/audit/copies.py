@@ -6,8 +6,8 @@ import shutil
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.fingerprint import projection_versions
-from services.reporting.temporary_rebuilds import temporary_rebuild
+from services.reporting.projector.fingerprint import projection_versions
+from services.reporting.projector.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
 from thidua.atomic_files import write_whole
 from thidua.audit.verifying import Task, verify

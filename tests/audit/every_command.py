@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 import thidua
 from services.archive.store import SealedLog
 from services.portal.site import add_site
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.audit.commands import APP
 from tests.audit.exported import compare_sums
 from tests.support.command_tree import commands, options

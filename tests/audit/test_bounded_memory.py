@@ -5,8 +5,8 @@ from tempfile import TemporaryFile
 
 import pytest
 
-from services.reporting import fingerprint
 from services.reporting.projections.log.entries import timeline
+from services.reporting.projector import fingerprint
 from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain.evidence import EventWithDocumentToSign
 from tests.support.paths import SEED

@@ -9,7 +9,10 @@ import pytest
 
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
-from services.reporting.temporary_rebuilds import fingerprints_at_position, temporary_rebuild
+from services.reporting.projector.temporary_rebuilds import (
+    fingerprints_at_position,
+    temporary_rebuild,
+)
 from tests.audit import known_entries
 from tests.audit.administration import Office, new_key, unknown_judge_version, unknown_type
 from tests.audit.attacks import IN_TIME, LATE, before_registration, before_vote, declare_restore

@@ -8,7 +8,7 @@ from datetime import datetime
 import openpyxl
 import pytest
 
-from services.reporting.withholding import WITHHELD
+from services.reporting.engine.withholding import WITHHELD
 from services.tools.auditing import exporting
 from services.tools.auditing.exporting import export
 from tests.audit.changed_years import YEAR, archive_of, changed, first, until, withdrawal

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from services.archive.fingerprint_publishing import publish_fingerprints
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 from tests.audit.every_command import audit_with_every_command, reading_commands
 from tests.audit.sealed import sealed
 from tests.audit.served_archive import site

@@ -8,7 +8,7 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.reporting.temporary_rebuilds import temporary_rebuild
+from services.reporting.projector.temporary_rebuilds import temporary_rebuild
 from tests.audit import commands, reports
 from tests.audit.administration import AUTHORITY, new_key
 from tests.audit.attacks import declare_restore

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.auditing.minutes import DocumentNotWrittenError, write_document
 from tests.audit.commands import run
 from tests.audit.copies import Copy

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.door.recent_events import RecentEventCache
-from services.reporting.temporary_rebuilds import temporary_rebuild
+from services.reporting.projector.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.sealed import sealed
 from tests.door.stack import THREE

@@ -14,7 +14,7 @@ import openpyxl
 import pytest
 
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.audit.commands import run
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.fingerprint import projection_versions
+from services.reporting.projector.fingerprint import projection_versions
 from thidua.audit.checks import Verdict
 from thidua.audit.verdict import verdict_paragraphs
 from thidua.tlog import prints

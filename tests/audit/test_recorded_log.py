@@ -5,7 +5,7 @@ from __future__ import annotations
 import httpx
 import pytest
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.auditing.explaining import explain
 from tests.audit.copies import Copy
 from tests.audit.foreign.second_verifier import second

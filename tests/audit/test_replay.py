@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any
 import openpyxl
 import pytest
 
-from services.reporting.columns import METADATA
-from services.reporting.fingerprint import projection_versions
+from services.reporting.engine.columns import METADATA
 from services.reporting.projections import ALL
-from services.reporting.spreadsheets import csv_cell
+from services.reporting.projector.fingerprint import projection_versions
+from services.reporting.queries.spreadsheets import csv_cell
 from services.tools.auditing.exporting import DICTIONARY, EVENTS, SUMS
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.minutes import format_minutes, generate_minutes

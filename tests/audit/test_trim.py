@@ -21,8 +21,8 @@ from services.archive.history_check import check_read_model_history
 from services.archive.store import Archive, SealedLog
 from services.archive.trimming import FOLLOWERS, NotTrimmedError
 from services.door.door import Door
-from services.reporting.database import open_engine
-from services.reporting.trimmed_entries import project_trimmed_entries
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.trimmed_entries import project_trimmed_entries
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.log.log_commands import app
 from services.tools.operations.stores.redis_connection import open_full_log_reader

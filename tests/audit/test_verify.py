@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import pytest
 from typer.testing import CliRunner
 
-from services.reporting.fingerprint import projection_versions
+from services.reporting.projector.fingerprint import projection_versions
 from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain import JUDGE as UNITS
 from tests.support.languages import assert_only

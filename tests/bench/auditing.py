@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 import pymerkle
 
-from services.reporting.fingerprint import projection_versions
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.projector.fingerprint import projection_versions
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 from tests.bench.figures import Report
 from tests.bench.load import ORIGIN, Cluster
 from thidua.atomic_files import write_whole
@@ -150,9 +150,7 @@ def rooted_by_pymerkle(entries: Sequence[bytes]) -> float:
     return time.perf_counter() - began
 
 
-_COMPILED: Final = (
-    "import thidua.cli.app, services.tools.scenarios.sandbox, services.reporting.temporary_rebuilds"
-)
+_COMPILED: Final = "import thidua.cli.app, services.tools.scenarios.sandbox, services.reporting.projector.temporary_rebuilds"
 """A script that compiles the verifier's modules, as they would be after an auditor's first run."""
 _MEASURED: Final = """
 import resource, subprocess, sys, time

@@ -16,9 +16,9 @@ from typing import TYPE_CHECKING, Final
 import psutil
 import redis
 
-from services.reporting.database import open_engine
-from services.reporting.projector import Projector
-from services.reporting.rebuild import BATCH_SIZE
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.live import Projector
+from services.reporting.projector.rebuild import BATCH_SIZE
 from services.tools.runtime.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer

@@ -8,10 +8,10 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 from services.archive.store import SealedLog
-from services.reporting.database import open_engine
-from services.reporting.fingerprint import is_built_by_this_release
-from services.reporting.projector import Projector
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.engine.database import open_engine
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.projector.fingerprint import is_built_by_this_release
+from services.reporting.projector.live import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.rehearsal import PureDoor

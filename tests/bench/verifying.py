@@ -22,8 +22,8 @@ _FIGURES = """
 import json, sys
 from pathlib import Path
 from services.archive.store import SealedLog
-from services.reporting.fingerprint import projection_versions
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.projector.fingerprint import projection_versions
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 
 entries = list(SealedLog(Path(sys.argv[1])).tile_folder().entries())
 prints = fingerprints_at_position(lambda after, most: entries[after : after + most], len(entries))

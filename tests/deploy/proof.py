@@ -12,7 +12,7 @@ import httpx
 
 from services.portal.core.rendering.navigation import EVENT_CATALOGUE, HELP, REFUSAL_CATALOGUE
 from services.portal.features.help.guide_files import FOLDER, PICTURES
-from services.reporting.temporary_rebuilds import fingerprints_of_log
+from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
 from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES
 from tests.deploy.expected import differences

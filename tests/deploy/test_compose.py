@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
-from services.reporting.database import MAX_CONNECTIONS
+from services.reporting.engine.database import MAX_CONNECTIONS
 from services.tools.operations.health.assessment import DECIDING, PROCESSES
 from services.tools.operations.provisioning.secret_mounts import SECRETS_BY_MOUNT
 from services.tools.operations.stores.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE

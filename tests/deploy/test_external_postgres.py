@@ -9,10 +9,10 @@ import pytest
 from sqlalchemy import make_url
 
 from services.portal.app import create_web
-from services.reporting.database import open_engine
-from services.reporting.projector import Projector
+from services.reporting.engine.database import open_engine
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.projector.live import Projector
 from services.reporting.settings import ArchiveReaderSettings
-from services.reporting.snapshot import read_snapshot
 from services.tools.operations.provisioning.postgres_roles import create_roles_sql
 from services.tools.scenarios.demo import SEED
 from tests.support.played import played

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 from redis import RedisError
 
-from services.reporting.database import open_engine
-from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.fingerprint import compute_fingerprints
 from services.tools.operations.founding.new_log import POLICY_FILE
 from tests.failover.checker import SignedRoot, find_violations, longest_pause
 from tests.failover.faults import FAULTS, Round

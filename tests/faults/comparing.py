@@ -8,8 +8,8 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Self
 
-from services.reporting.as_of import read_models_as_of
-from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.projector.as_of import read_models_as_of
+from services.reporting.projector.fingerprint import compute_fingerprints
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:

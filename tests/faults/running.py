@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import redis
 
-from services.reporting.database import open_engine
-from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.fingerprint import compute_fingerprints
 from services.tools.scenarios.player import ScenarioPlayer
 from tests.faults.comparing import Difference, Year, difference, read_models
 from tests.faults.tape import PATIENCE, outcome, play, system

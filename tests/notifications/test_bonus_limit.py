@@ -1,8 +1,8 @@
 """A mail about a bonus says how much of it counts."""
 
 from services.notifications.sentences import describe_event
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.snapshot import read_snapshot
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, scores
 from thidua.contracts import units as u
 

@@ -9,7 +9,7 @@ from sqlalchemy import insert, select
 from services.notifications.backup import export_subscriptions, import_subscriptions
 from services.notifications.rules import linked_action, task_link
 from services.notifications.store import notices
-from services.reporting.withholding import WITHHELD
+from services.reporting.engine.withholding import WITHHELD
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.notifications.service import QUIET, SITE, Service
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, Entries, unit

@@ -4,7 +4,7 @@ import pytest
 from faststream.redis import RedisBroker, TestRedisBroker
 
 from services.notifications.subscriber import create_router
-from services.reporting.withholding import WITHHELD
+from services.reporting.engine.withholding import WITHHELD
 from tests.archive.growing_log import growing_log
 
 STREAM = "events"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING, Any
 
-from services.reporting import columns
+from services.reporting.engine import columns
 
 if TYPE_CHECKING:
     from sqlalchemy import Column, Table
@@ -25,7 +25,7 @@ def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool 
 
 columns.define_table = changed
 from services.reporting import projections  # noqa: E402 - after the change above
-from services.reporting.projection import Projection  # noqa: E402 - after the change above
+from services.reporting.engine.projection import Projection  # noqa: E402 - after the change above
 from services.reporting.projections.log import timeline  # noqa: E402 - after the change above
 from services.reporting.projections.nominations import ELIGIBILITY  # noqa: E402 - after the change above
 from thidua.cli.app import main  # noqa: E402 - after the change above

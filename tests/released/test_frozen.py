@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from services.reporting import releases as listing
+from services.reporting.projector import releases as listing
 from tests.released.frozen import REPOSITORY, as_of_today, current_version, listed_name
 from tests.released.judge_version import COMMAND
 from tests.released.opened import FROZEN

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.reporting.database import open_engine
-from services.reporting.fingerprint import projection_versions
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.fingerprint import projection_versions
 from tests.portal.site.crawler import EVERY, crawled
 from tests.portal.support.sites import site_on
 from tests.released.breaks import covers

@@ -10,8 +10,12 @@ from typing import Any
 
 import pytest
 
-from services.reporting.fingerprint import projection_versions
-from services.reporting.releases import RELEASES_FILE, last_releases_json, release_versions_json
+from services.reporting.projector.fingerprint import projection_versions
+from services.reporting.projector.releases import (
+    RELEASES_FILE,
+    last_releases_json,
+    release_versions_json,
+)
 from tests.released.frozen import listed_name
 from tests.released.opened import FROZEN, unpacked
 from thidua.tlog.policy import read_policy

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import Engine
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.reporting.entries import Entries
 from tests.reporting.year import year_2020
 from tests.support.empty_read_models import follow

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from services.reporting.fingerprint import fingerprints_of_snapshot
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections import ALL
-from services.reporting.snapshot import read_snapshot
+from services.reporting.projector.fingerprint import fingerprints_of_snapshot
 from tests.reporting.entries import Entries
 from tests.support.empty_read_models import follow
 

@@ -65,7 +65,7 @@ def test_the_list_of_direct_reads_only_shrinks():
     [
         "from services.reporting.projections.reports.reports import reports",
         "from services.reporting.projections.reports.reports import reports as rows",
-        "from services.reporting.projections.reports.report_queries import reports",
+        "from services.reporting.queries.reports.report_queries import reports",
         "from services.reporting.projections.reports import reports",
         "import services.reporting.projections.reports.reports",
         "def read():\n    from services.reporting.projections.reports.reports import reports",
@@ -76,6 +76,6 @@ def test_a_table_is_found_however_it_is_imported(source):
 
 
 def test_a_named_query_is_no_direct_read():
-    source = "from services.reporting.projections.reports.report_queries import find_report"
+    source = "from services.reporting.queries.reports.report_queries import find_report"
 
     assert tables_within_reach(source) == set()

@@ -8,13 +8,16 @@ import pytest
 from sqlalchemy import update
 
 from services.archive.fingerprint_publishing import current_fingerprints_if_at_position
-from services.reporting.database import generations, write_transaction
-from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.projection import ProjectionPlan
+from services.reporting.engine.database import generations, write_transaction
+from services.reporting.engine.projection import ProjectionPlan
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.log.parked import parked
-from services.reporting.projector import Projector
-from services.reporting.snapshot import read_snapshot
-from services.reporting.temporary_rebuilds import fingerprints_at_position, temporary_rebuild
+from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.projector.live import Projector
+from services.reporting.projector.temporary_rebuilds import (
+    fingerprints_at_position,
+    temporary_rebuild,
+)
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import founding
 from thidua.contracts import units as u
@@ -26,8 +29,8 @@ from thidua.signing import parse_jws
 if TYPE_CHECKING:
     from sqlalchemy import Engine
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
 
 pytestmark = pytest.mark.slow
 

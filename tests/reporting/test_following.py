@@ -13,12 +13,8 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from sqlalchemy import event, text
 
-from services.reporting.database import FencedError, open_engine, write_transaction
-from services.reporting.fingerprint import (
-    FingerprintCache,
-    FingerprintSnapshot,
-    compute_fingerprints,
-)
+from services.reporting.engine.database import FencedError, open_engine, write_transaction
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.log.parked import parked_entries
 from services.reporting.projections.log.timeline import (
     TIMELINE,
@@ -27,13 +23,17 @@ from services.reporting.projections.log.timeline import (
     recorded_event_types,
     timeline_entries,
 )
-from services.reporting.projector import (
+from services.reporting.projector.fingerprint import (
+    FingerprintCache,
+    FingerprintSnapshot,
+    compute_fingerprints,
+)
+from services.reporting.projector.live import (
     Backlog,
     DatabaseUnavailableError,
     Projector,
     TooManySkippedEntriesError,
 )
-from services.reporting.snapshot import read_snapshot
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import founding, year_2020
 from tests.support.story import local
@@ -181,8 +181,8 @@ def test_rows_read_one_by_one_give_the_same_as_rows_held_in_memory(
 ) -> None:
     held, read_again = new_engine(), new_engine()
     followed(held, year.raw)
-    monkeypatch.setattr("services.reporting.rows._MAX_PRELOADED_ROWS", 0)
-    monkeypatch.setattr("services.reporting.rows._MAX_CACHED_ROWS", 0)
+    monkeypatch.setattr("services.reporting.engine.rows._MAX_PRELOADED_ROWS", 0)
+    monkeypatch.setattr("services.reporting.engine.rows._MAX_CACHED_ROWS", 0)
     projector = Projector(read_again)
     projector.start()
     for start in range(0, len(year.raw), 7):

@@ -3,8 +3,8 @@
 import pytest
 from sqlalchemy import Column, MetaData, String, Table, create_engine
 
-from services.reporting.database import table_in_generation
-from services.reporting.rows import BufferedRows
+from services.reporting.engine.database import table_in_generation
+from services.reporting.engine.rows import BufferedRows
 
 marks = Table(
     "marks",

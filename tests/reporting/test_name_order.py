@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import unicodedata
 
-from services.reporting.name_order import name_key, sorted_by_name
+from services.reporting.engine.name_order import name_key, sorted_by_name
 
 
 def test_names_follow_the_vietnamese_alphabet_and_numbers_their_value() -> None:

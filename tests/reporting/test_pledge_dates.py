@@ -2,10 +2,10 @@
 
 import pytest
 
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.log.corrections import earlier_publications
-from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.year.milestones import list_milestones
-from services.reporting.snapshot import read_snapshot
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.year.milestones import list_milestones
 from tests.pledges import scenarios as pledges
 from tests.reporting.entries import CYCLE
 from tests.reporting.story_models import AT, log_of

@@ -7,17 +7,21 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.as_of import read_models_as_of, replay_excerpt
-from services.reporting.database import FencedError, all_generations, read_transaction
-from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.engine.database import FencedError, all_generations, read_transaction
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projections import ALL
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import log_position_at_time
-from services.reporting.projections.officers.seats import read_officers
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projector import Projector
-from services.reporting.rebuild import NoPreviousGenerationError, rebuild, roll_back_generation
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.projector.as_of import read_models_as_of, replay_excerpt
+from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.projector.live import Projector
+from services.reporting.projector.rebuild import (
+    NoPreviousGenerationError,
+    rebuild,
+    roll_back_generation,
+)
+from services.reporting.queries.officers.seats import read_officers
 from tests.reporting.entries import CYCLE, NEXT
 from tests.support.story import local
 from thidua.errors import LogCorruptError

@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import inspect
 
-from services.reporting.database import create_generation, drop_generation, write_transaction
-from services.reporting.projections.log.search_queries import (
+from services.reporting.engine.database import create_generation, drop_generation, write_transaction
+from services.reporting.engine.search_tokens import parse_query
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.projector.live import Projector
+from services.reporting.queries.log.search_queries import (
     find_clusters,
     find_entries,
     find_units,
 )
-from services.reporting.projector import Projector
-from services.reporting.search_tokens import parse_query
-from services.reporting.snapshot import read_snapshot
 from tests.reporting.entries import MINISTRY, Entries, unit
 from tests.reporting.year import founding
 from thidua.contracts import units as u

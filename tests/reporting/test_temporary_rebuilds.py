@@ -1,4 +1,4 @@
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 
 
 def test_rebuilds_in_a_folder_with_a_question_mark_share_no_database(year, tmp_path, monkeypatch):

@@ -4,7 +4,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.reporting.projections.scoring.total_parts import Line, unlisted_parts
+from services.reporting.queries.scoring.total_parts import Line, unlisted_parts
 
 CAP = Decimal(5)
 

@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import MetaData, Table
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     boolean_column,
     canonical_json,
     integer_column,
     json_column,
     text_column,
 )
-from services.reporting.database import write_transaction
-from services.reporting.writer import TableWriter
+from services.reporting.engine.database import write_transaction
+from services.reporting.engine.writer import TableWriter
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine

@@ -15,8 +15,8 @@ from fastapi import FastAPI
 from services.archive.store import Archive, SealedLog
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.site import add_site
-from services.reporting.database import open_engine
-from services.reporting.projections.secret_ballots.secret_queries import find_secret_election
+from services.reporting.engine.database import open_engine
+from services.reporting.queries.secret_ballots.secret_queries import find_secret_election
 from services.tools.scenarios.format import Line
 from services.tools.scenarios.rehearsal import PureDoor
 from services.tools.scenarios.secret_ballots import SimulatedVotingClients

@@ -7,10 +7,7 @@ from datetime import date, datetime
 from pydantic_core import to_jsonable_python
 
 from services.portal.features.documents.catalogue import subject_labels
-from services.reporting.projections.awards.statistics import award_counts, compare_years
-from services.reporting.projections.awards.title_holders import current_title_holders
 from services.reporting.projections.conference.conferences import cluster_report
-from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.keys.keys import (
@@ -21,19 +18,23 @@ from services.reporting.projections.log import corrections, timeline
 from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.pledge.target_names import target_names
 from services.reporting.projections.recording import offices, records
-from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.registry.imported_awards import list_imported_awards
-from services.reporting.projections.registry.members import list_cluster_members, read_joining_days
-from services.reporting.projections.registry.unit_queries import unit_codes
 from services.reporting.projections.reports.period_reports import list_period_reports
-from services.reporting.projections.rulebook import issuers, requirements
+from services.reporting.projections.rulebook import requirements
 from services.reporting.projections.scoring.ranking import find_ranking, ranking_versions
-from services.reporting.projections.scoring.self_scores import read_self_scores
-from services.reporting.projections.voting.ballot_queries import ballot_names
 from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.board import latest_result_position
 from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.queries.awards.statistics import award_counts, compare_years
+from services.reporting.queries.awards.title_holders import current_title_holders
+from services.reporting.queries.dossier_queries import list_dossiers
+from services.reporting.queries.recording.record_summary import record_summary
+from services.reporting.queries.registry.members import list_cluster_members, read_joining_days
+from services.reporting.queries.registry.unit_queries import unit_codes
+from services.reporting.queries.rulebook import issuers
+from services.reporting.queries.scoring.self_scores import read_self_scores
+from services.reporting.queries.voting.ballot_queries import ballot_names
+from services.reporting.queries.year.board import latest_result_position
 from thidua.clock import LOCAL
 
 _HOSPITALS = "SYT/K1/2023"

@@ -21,9 +21,9 @@ from services.portal.core.documents.provenance import Provenance
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.features.documents.dossier import build_dossier
 from services.portal.features.documents.files import file_extensions, render_file
-from services.reporting.authority_work import count_pending_authority_tasks
-from services.reporting.open_data import table_csv
 from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.queries.authority_work import count_pending_authority_tasks
+from services.reporting.queries.open_data import table_csv
 from tests.snapshots.masks import mask
 from tests.snapshots.texts import (
     json_text,

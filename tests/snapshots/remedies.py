@@ -2,8 +2,8 @@
 
 from collections import defaultdict
 
-from services.reporting.projected_entry import planned_entry, to_projected_entry
-from services.reporting.projection import ProjectionPlan
+from services.reporting.engine.projected_entry import planned_entry, to_projected_entry
+from services.reporting.engine.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from thidua.log.entry import read_entry
 

@@ -4,11 +4,11 @@ from contextlib import contextmanager
 
 from sqlalchemy import Engine
 
-from services.reporting.as_of import scratch_engine
-from services.reporting.database import has_bookkeeping_tables
-from services.reporting.empty_tables import copy_empty_tables
-from services.reporting.projector import Projector
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.database import has_bookkeeping_tables
+from services.reporting.engine.empty_tables import copy_empty_tables
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.projector.as_of import scratch_engine
+from services.reporting.projector.live import Projector
 from tests.reporting.entries import Entries
 
 

@@ -9,9 +9,9 @@ from tempfile import TemporaryDirectory
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.documents.provenance import Provenance
 from services.portal.features.documents.files import render_files
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.demo import SEED
 from tests.reporting.secret_ballot import counted, entries
 from tests.support.empty_read_models import start_projector

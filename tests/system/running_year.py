@@ -4,8 +4,8 @@ from contextlib import closing, contextmanager
 from dataclasses import replace
 from datetime import datetime
 
-from services.reporting.database import open_engine
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.database import open_engine
+from services.reporting.engine.snapshot import read_snapshot
 from services.tools.scenarios.format import read_scenario
 from tests.support.paths import THREE
 from tests.support.played import with_lines

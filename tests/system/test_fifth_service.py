@@ -17,7 +17,7 @@ import redis
 from services.archive.event_source import EventSource
 from services.archive.event_streams import StreamPublisher
 from services.archive.store import SealedLog
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.empty_read_models import start_projector
 from tests.support.servers import own_redis

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.reporting.temporary_rebuilds import fingerprints_of_log
+from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.founding.new_log import write_genesis_entries
 from services.tools.runtime.processes import APART, System
 from services.tools.scenarios.format import read_scenario

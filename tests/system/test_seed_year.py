@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.reporting.database import open_engine
-from services.reporting.outcome import read_cycle_outcome
+from services.reporting.engine.database import open_engine
+from services.reporting.queries.outcome import read_cycle_outcome
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.results import describe_outcome
 from services.tools.scenarios.sandbox import JUDGES

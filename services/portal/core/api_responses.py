@@ -8,7 +8,7 @@ from pydantic import BaseModel, Field
 
 from services.common.access.openapi import declare_access_header
 from services.portal.core.rendering.errors import PROBLEM
-from services.reporting.outdated_marks import OutdatedResult
+from services.reporting.engine.outdated_marks import OutdatedResult
 from services.reporting.projections.recording.records import Record
 
 if TYPE_CHECKING:

@@ -14,12 +14,12 @@ from fastapi import Query
 
 from services.archive.pending_takedowns import PendingTakedowns, TakedownsPendingError
 from services.portal.core.sealed_entries import read_archived_entry_bytes
-from services.reporting.as_of import read_models_as_of as built_as_of
-from services.reporting.fingerprint import FingerprintCache
+from services.reporting.engine.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
+from services.reporting.engine.withholding import TextMask, load_mask
 from services.reporting.projections.log.timeline import log_position_at_time
 from services.reporting.projections.takedowns import withheld_positions
-from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
-from services.reporting.withholding import TextMask, load_mask
+from services.reporting.projector.as_of import read_models_as_of as built_as_of
+from services.reporting.projector.fingerprint import FingerprintCache
 from thidua.audit.log_position import MomentError, read_moment
 from thidua.errors import RejectError, RetryError
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.archive.store import SealedLog
-    from services.reporting.snapshot import PaperComparison
+    from services.reporting.engine.snapshot import PaperComparison
 
 MAX_CACHED: Final = 4
 MAX_REBUILT_ENTRIES: Final = 100_000

@@ -12,12 +12,12 @@ from pydantic_core import to_jsonable_python
 
 from services.portal.core.api_responses import Answer
 from services.portal.core.rendering.errors import require_found
-from services.reporting.filed_papers import outdated_results_and_papers
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.recording.record_summary import record_summary
 from services.reporting.projections.recording.records import read_paper_records
 from services.reporting.projections.year.cycles import find_cycle
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.queries.filed_papers import outdated_results_and_papers
+from services.reporting.queries.recording.record_summary import record_summary
 from thidua.clock import WallClock
 
 if TYPE_CHECKING:

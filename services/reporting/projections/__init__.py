@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.awards.awards import AWARDS
 from services.reporting.projections.classes import CLASSES
 from services.reporting.projections.commendations import COMMENDATIONS

@@ -11,7 +11,7 @@ from decimal import Decimal
 from math import inf
 from typing import TYPE_CHECKING, Any, Literal
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     json_column,
@@ -19,7 +19,7 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.corrections import replacements_at_positions
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.scoring.ranking import find_ranking
@@ -29,9 +29,9 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 class_lists = define_table(
     "class_lists",

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     date_column,
     define_table,
@@ -16,15 +16,15 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projected_entry import format_log_time
-from services.reporting.projection import Projection
+from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projection import Projection
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import commendations as c
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 commendations = define_table(
     "commendations",

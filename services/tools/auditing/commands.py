@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from redis.exceptions import RedisError
 
-from services.reporting.fingerprint import fingerprints_of_snapshot, projection_versions
 from services.reporting.projections.log.timeline import find_timeline_entry
+from services.reporting.projector.fingerprint import fingerprints_of_snapshot, projection_versions
 from services.tools.auditing import output
 from services.tools.auditing.dossiers import write_dossiers
 from services.tools.auditing.duties import compute_task_list, format_task_list

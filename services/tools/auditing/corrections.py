@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.log.corrections import (
     recorded_item_key,
     replaces_earlier_event_of_same_type,
 )
 from services.reporting.projections.registry.changed_names import changed_names
 from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.queries.filed_papers import outdated_results_and_papers
 from thidua.audit.internal_errors import UNEXPECTED_ERRORS
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
@@ -20,7 +20,7 @@ from thidua.contracts.withdrawal import Withdrawal
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.tools.auditing.chain import Explanation
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
     from thidua.contracts import EventData

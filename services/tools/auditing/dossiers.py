@@ -11,7 +11,7 @@ from services.portal.core.documents.details import Details
 from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.features.documents.dossier import build_dossier, render_cluster_wide_drafts
-from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.queries.awards.award_queries import read_awards
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.papers import NoSuchDocumentError

@@ -14,17 +14,17 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.columns import DESCRIPTION_KEY, canonical_json
-from services.reporting.current_tables import read_current_tables
-from services.reporting.open_data import (
+from services.reporting.engine.columns import DESCRIPTION_KEY, canonical_json
+from services.reporting.projections.log.entries import last_arrival_time
+from services.reporting.queries.current_tables import read_current_tables
+from services.reporting.queries.log.search_queries import published_rows
+from services.reporting.queries.open_data import (
     CURRENT,
     all_tables,
     data_dictionary,
     table_csv,
     tables_to_workbook,
 )
-from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.log.search_queries import published_rows
 from services.tools.auditing.masking import replay_masked
 from thidua.clock import format_ms
 from thidua.errors import RejectError
@@ -39,8 +39,8 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Table
 
-    from services.reporting.rows import Row
-    from services.reporting.withholding import TextMask
+    from services.reporting.engine.rows import Row
+    from services.reporting.engine.withholding import TextMask
     from thidua.audit.verified_archive import HeldFolder
     from thidua.log.entry import Entry
 

@@ -10,10 +10,10 @@ from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.documents.blocks import DRAFT_NOTICE
 from services.portal.core.documents.provenance import provenance_at_position
 from services.portal.features.documents.filed_papers import FiledPapers
+from services.reporting.engine.withholding import TextMask
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.withholding import TextMask
 from services.tools.auditing.blank_statements import StatementFinder
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.corrections import flag_outdated_results
@@ -35,8 +35,8 @@ from thidua.words.codes import WORDS
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.year.cycles import Cycle
-    from services.reporting.snapshot import ReadSnapshot
     from thidua.audit.inspection import Inspection
     from thidua.audit.paper_files import Content, Paper
     from thidua.audit.verified_archive import HeldFolder

@@ -5,15 +5,15 @@ from __future__ import annotations
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from services.reporting.engine.withholding import TextMask, load_mask
 from services.reporting.projections.log.parked import PARKED
 from services.reporting.projections.takedowns import TAKEDOWNS, withheld_positions
-from services.reporting.withholding import TextMask, load_mask
 from services.tools.auditing.replaying import replay_read_models
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.audit.verified_archive import HeldFolder
 
 

@@ -6,9 +6,9 @@ from collections import Counter
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.columns import canonical_json
-from services.reporting.open_data import CURRENT
+from services.reporting.engine.columns import canonical_json
 from services.reporting.projections import ALL
+from services.reporting.queries.open_data import CURRENT
 from services.tools.auditing.names import with_names
 from thidua.clock import LOCAL, parse_instant
 from thidua.language import both, concat, in_language, join

@@ -7,9 +7,9 @@ from contextlib import suppress
 from datetime import date
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import list_commendations
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.awards.progress_queries import read_award_progress
 from services.tools.auditing.names import title_names
 from thidua.audit.inspection import Overtaken
 from thidua.clock import local_day
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from services.portal.core.documents.blocks import Grant
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.tools.auditing.facts import CycleEvents
     from thidua.audit.paper_differences import FilledBlank
 

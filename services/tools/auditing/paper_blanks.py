@@ -21,7 +21,7 @@ from services.portal.core.documents.blocks import DraftingInstruction, Signature
 from services.portal.core.documents.dates import format_date
 from services.portal.core.documents.details import TICK, Details
 from services.portal.core.rendering.errors import InvalidDetailError
-from services.reporting.projections.registry.body_names import SHORT_BLANK
+from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
 from thidua.audit.office_package import Line, make_lines
 from thidua.audit.paper_differences import Difference, FilledBlank

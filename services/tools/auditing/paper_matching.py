@@ -12,7 +12,7 @@ from functools import cache
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.reporting.projections.registry.body_names import SHORT_BLANK
+from services.reporting.queries.registry.body_names import SHORT_BLANK
 from thidua.audit.office_package import Line
 from thidua.audit.paper_differences import Difference
 

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument
     from services.portal.core.documents.details import Details
     from services.portal.core.documents.provenance import Provenance
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.audit.office_package import Line
     from thidua.audit.paper_files import Content
 

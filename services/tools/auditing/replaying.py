@@ -7,10 +7,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.as_of import read_models_as_of
-from services.reporting.columns import canonical_json
+from services.reporting.engine.columns import canonical_json
+from services.reporting.engine.snapshot import ReadSnapshot, read_snapshot
 from services.reporting.projections import ALL
-from services.reporting.snapshot import ReadSnapshot, read_snapshot
+from services.reporting.projector.as_of import read_models_as_of
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveUnreadableError
@@ -22,8 +22,8 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Table
 
-    from services.reporting.projection import Projection
-    from services.reporting.rebuild import PageReader
+    from services.reporting.engine.projection import Projection
+    from services.reporting.projector.rebuild import PageReader
     from thidua.audit.verified_archive import HeldFolder
 
 Rows = dict[tuple[Any, ...], Mapping[str, Any]]

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.create import read_model_schemas
 from services.tools.backup.evidence_copy import (
     CONTENTS,

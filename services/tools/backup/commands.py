@@ -17,7 +17,7 @@ from services.common.access.mode import LABELS, Mode, read_mode
 from services.common.database_url import parse_database_url
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.settings import EvidenceStoreSettings
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.backup.atomic_folder import INDEPENDENT, DiskUse, TargetExistsError
 from services.tools.backup.backup_trust import trust_backup
 from services.tools.backup.checking import VerifiedBackup, verify_backup

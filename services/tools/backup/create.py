@@ -31,11 +31,14 @@ from services.archive.restores import read_unannounced_restores
 from services.archive.snapshot import archive_paths
 from services.archive.trimming import NotTrimmedError, latest_final_checkpoint
 from services.notifications.backup import export_subscriptions
-from services.reporting.database import all_generations, read_transaction
-from services.reporting.fingerprint import fingerprints_of_snapshot, is_built_by_this_release
-from services.reporting.projection import ProjectionPlan
+from services.reporting.engine.database import all_generations, read_transaction
+from services.reporting.engine.projection import ProjectionPlan
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections import ALL
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.projector.fingerprint import (
+    fingerprints_of_snapshot,
+    is_built_by_this_release,
+)
 from services.tools.backup.added_files import list_own_files
 from services.tools.backup.atomic_folder import INDEPENDENT, AtomicFolderWriter, DiskUse
 from services.tools.backup.evidence_copy import EvidenceBackupCopier, evidence_recorded_as_stored

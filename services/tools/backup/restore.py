@@ -22,7 +22,7 @@ from services.archive.signer import check_stored_notes, countersign_archive
 from services.archive.store import PUBLIC
 from services.common.access.mode import LABELS, OPEN_UNDER_COMPOSE, Mode, ModeDecision, store_mode
 from services.notifications.backup import has_addresses
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.backup.backup_trust import (
     BackupTrust,
     load_first_policy,

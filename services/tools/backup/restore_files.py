@@ -18,11 +18,11 @@ from sqlalchemy import inspect
 from services.archive.restores import FILE as RESTORES
 from services.archive.store import PUBLIC
 from services.notifications.backup import has_addresses, import_subscriptions
-from services.reporting.database import all_generations, read_transaction
-from services.reporting.database import generations as generations_table
-from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.rebuild import rebuild
-from services.reporting.temporary_rebuilds import fingerprints_at_position
+from services.reporting.engine.database import all_generations, read_transaction
+from services.reporting.engine.database import generations as generations_table
+from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.projector.rebuild import rebuild
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.added_files import list_own_files
 from services.tools.backup.checking import read_log_page
 from services.tools.backup.create import SUBSCRIPTIONS

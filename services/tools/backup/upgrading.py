@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from services.reporting.rebuild import (
+from services.reporting.projector.rebuild import (
     build_next_generation,
     roll_back_generation,
     switch_if_caught_up,

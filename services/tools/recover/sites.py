@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
-from services.reporting.database import sqlite_url
+from services.reporting.engine.database import sqlite_url
 from services.tools.backup.unfinished_restore import RECOVERY_MARK
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.provisioning.private_files import write_private_file

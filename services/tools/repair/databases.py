@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from services.archive import sealed_state
 from services.notifications.backup import Subscriptions
 from services.notifications.store import FILE as NOTIFICATIONS_FILE
-from services.reporting.database import sqlite_url
+from services.reporting.engine.database import sqlite_url
 from services.tools.backup.create import SUBSCRIPTIONS
 from services.tools.backup.restore_files import restore_subscriptions
 from services.tools.operations.health.damage import Damage

@@ -9,7 +9,7 @@ from sqlalchemy import MetaData
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.restores import Restore
-from services.reporting.database import (
+from services.reporting.engine.database import (
     all_generations,
     has_bookkeeping_tables,
     open_engine,

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 import typer
 
-from services.reporting.temporary_rebuilds import fingerprints_of_log
+from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.operations.founding.policy_file import prepare_paper_record
 from services.tools.operations.keys.root_key import publisher_with_root_key

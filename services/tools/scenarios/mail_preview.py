@@ -21,8 +21,8 @@ from services.notifications.intake import Intake
 from services.notifications.mailer import Mailer
 from services.notifications.news import QUIET_SECONDS, ready_subjects, write_news
 from services.notifications.store import Store
-from services.reporting.database import open_engine
-from services.reporting.projector import Projector
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.live import Projector
 from services.tools.runtime.processes import NOTIFICATIONS
 from thidua.client.feed import GapFiller
 from thidua.clock import LOCAL, local_day

@@ -14,8 +14,8 @@ import httpx
 from services.ballots.domain import JUDGE as BALLOTS
 from services.common.access.mode import ACCESS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.reporting.database import sqlite_url
-from services.reporting.temporary_rebuilds import fingerprints_of_log
+from services.reporting.engine.database import sqlite_url
+from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
 from services.tools.runtime.processes import System
 from services.tools.runtime.proxy import serve_proxy

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from dotenv import dotenv_values
 
-from services.reporting.database import sqlite_url
+from services.reporting.engine.database import sqlite_url
 from services.tools.operations.founding.founding_record import GenesisRecord
 from services.tools.serve.data_folder import FolderError
 from thidua.language import both

@@ -9,8 +9,8 @@ import re
 from collections import Counter
 from contextlib import closing
 
-from services.reporting.as_of import replay_excerpt
-from services.reporting.columns import DESCRIPTION_KEY, LOG_DEPENDENT, METADATA
+from services.reporting.engine.columns import DESCRIPTION_KEY, LOG_DEPENDENT, METADATA
+from services.reporting.projector.as_of import replay_excerpt
 from tests.audit.losses.play import RECORDED, Play
 
 ABOUT_THE_LOG = {"timeline", "chains", "refusals", "search_entries"}

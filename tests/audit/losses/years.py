@@ -4,10 +4,10 @@ from copy import copy
 from dataclasses import asdict
 from functools import cached_property
 
-from services.reporting.as_of import scratch_engine
-from services.reporting.projections.secret_ballots.secret_queries import find_secret_election
-from services.reporting.projector import Projector
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.projector.as_of import scratch_engine
+from services.reporting.projector.live import Projector
+from services.reporting.queries.secret_ballots.secret_queries import find_secret_election
 from services.tools.scenarios.secret_ballots import (
     SimulatedVotingClients,
     voting_questions_by_topic,

@@ -8,7 +8,7 @@ from functools import cache
 
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.features.documents.filed_papers import FiledPapers
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.ballots import conference_2020 as conf
 from tests.ballots import year_2020 as year
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept

@@ -18,7 +18,7 @@ from services.common.access.policy import AccessLevel, find_rule
 from services.common.access.readers import KeyDirectory
 from services.common.routing import process_for_path
 from services.portal.app import create_web
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.reporting.settings import ArchiveReaderSettings
 from tests.common.access.routes import routes_of
 from tests.door.stack import (

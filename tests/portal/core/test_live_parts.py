@@ -12,7 +12,7 @@ from services.portal.core import live_parts
 from services.portal.core.live_parts import LiveParts, Part, PollParameters
 from services.portal.core.log_watcher import LogWatcher
 from services.portal.core.rendering.errors import add_error_handlers
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from tests.archive.growing_log import adjustment, growing_log
 from tests.reporting.entries import unit
 from tests.support.waiting import until

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.reporting.database import create_bookkeeping_tables, open_engine
+from services.reporting.engine.database import create_bookkeeping_tables, open_engine
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import signer
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries

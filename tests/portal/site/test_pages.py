@@ -15,8 +15,8 @@ from hypothesis import strategies as st
 
 from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.core.rendering.formatting import Formatter
-from services.reporting.progress import STEPS
 from services.reporting.projections.year.cycles import MILESTONES
+from services.reporting.queries.progress import STEPS
 from tests.portal.site.crawler import crawled
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on

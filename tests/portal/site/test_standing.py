@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.projections.year.board import read_progress_board
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.queries.year.board import read_progress_board
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on
 from tests.portal.support.story_sites import DAY, told

@@ -16,7 +16,7 @@ from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.honours.documents import DOCUMENTS
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.reporting.projections.log.entries import timeline
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed

@@ -19,7 +19,7 @@ from services.portal.core.ledger.dry_run import run_event
 from services.portal.core.ledger.ledger import Ledger, LiveLedger
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.operations.founding.new_log import (
     CHECKPOINT_KEY,
     load_or_create_key,

@@ -14,7 +14,7 @@ from fastapi import FastAPI
 
 from services.archive.store import SealedLog
 from services.portal.site import add_site
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.reporting.archives import archive_in
 from tests.reporting.secret_ballot import counted, entries
 from tests.reporting.year import year_2020

@@ -6,7 +6,7 @@ import re
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.entries import CYCLE, MINISTRY, Entries

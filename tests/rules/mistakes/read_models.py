@@ -6,17 +6,17 @@ from contextlib import ExitStack
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.database import (
+from services.reporting.engine.database import (
     create_bookkeeping_tables,
     create_generation,
     open_engine,
     write_transaction,
 )
-from services.reporting.outcome import read_cycle_outcome
-from services.reporting.projected_entry import ProjectedEntry
-from services.reporting.projection import ProjectionPlan
+from services.reporting.engine.projected_entry import ProjectedEntry
+from services.reporting.engine.projection import ProjectionPlan
+from services.reporting.engine.rows import BufferedRows
 from services.reporting.projections import ALL
-from services.reporting.rows import BufferedRows
+from services.reporting.queries.outcome import read_cycle_outcome
 from thidua.clock import format_instant
 from thidua.contracts.registry import service_of
 from thidua.deciding.judge_versions import NEWEST

@@ -10,17 +10,21 @@ from fractions import Fraction
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.reporting.database import create_bookkeeping_tables, create_generation, open_engine
-from services.reporting.projected_entry import ProjectedEntry
-from services.reporting.projection import ProjectionPlan
+from services.reporting.engine.database import (
+    create_bookkeeping_tables,
+    create_generation,
+    open_engine,
+)
+from services.reporting.engine.projected_entry import ProjectedEntry
+from services.reporting.engine.projection import ProjectionPlan
+from services.reporting.engine.rows import BufferedRows
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections import ALL
-from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.recording.records import open_disputes
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.ballots import ballots
 from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.rows import BufferedRows
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.queries.awards.award_queries import read_awards
 from tests.rules.reference.model import Row
 from tests.support.story import local
 from tests.system.together import SERVICES, Together

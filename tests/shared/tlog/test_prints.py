@@ -6,7 +6,7 @@ from functools import cache
 
 import pytest
 
-from services.reporting.fingerprint import projection_versions
+from services.reporting.projector.fingerprint import projection_versions
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import NoteSigner

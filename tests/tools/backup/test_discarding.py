@@ -13,7 +13,7 @@ import typer
 from sqlalchemy import inspect
 from typer.testing import CliRunner
 
-from services.reporting.database import create_bookkeeping_tables, open_engine
+from services.reporting.engine.database import create_bookkeeping_tables, open_engine
 from services.tools.backup.discarding import StillRunningError, discard
 from services.tools.operations.founding.new_log import RECORD
 from services.tools.operations.init import init

@@ -13,9 +13,9 @@ import pytest
 import redis
 
 from services.archive.restores import Restore, read_unannounced_restores
-from services.reporting.database import open_engine
-from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.projector import Projector
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.projector.live import Projector
 from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
 from services.tools.backup.newer_backups import describe_newer_backup
 from services.tools.operations.founding.new_log import SIGNING_SERVICES

@@ -11,15 +11,15 @@ import redis
 import typer
 from sqlalchemy import update
 
-from services.reporting.database import (
+from services.reporting.engine.database import (
     all_generations,
     generations,
     open_engine,
     read_transaction,
     write_transaction,
 )
-from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.projector import Projector
+from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.projector.live import Projector
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.upgrading import REPORTING, upgrade
 from tests.tools.backup.houses import RUN, Installation, another, restored

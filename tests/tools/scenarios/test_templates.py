@@ -18,12 +18,12 @@ from services.portal.core.documents import blocks as a
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.features.conference.conference import titles_awarded_by_consensus
 from services.portal.features.documents.catalogue import available_documents, build_document
-from services.reporting.database import open_engine
-from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.engine.database import open_engine
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.pledge.pledge_terms import Term
-from services.reporting.projections.registry.unit_queries import all_units
-from services.reporting.projections.rulebook.issuers import awarding_bodies_by_title
-from services.reporting.snapshot import read_snapshot
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.registry.unit_queries import all_units
+from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.duties import compute_task_list, format_task_list
 from services.tools.auditing.facts import collect_cycle_events

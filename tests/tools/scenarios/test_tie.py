@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import httpx
 import pytest
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.output import format_explanation
 from tests.audit.sealed import sealed

@@ -17,7 +17,7 @@ from pathlib import Path
 import httpx
 from typer.testing import CliRunner
 
-from services.reporting.database import sqlite_url
+from services.reporting.engine.database import sqlite_url
 from services.tools.operations.health.damage import damage_warnings
 from services.tools.operations.suggestions import Installation
 from services.tools.vault.store import Vault

@@ -12,11 +12,10 @@ from services.portal.core.desk.resubmission import (
 )
 from services.portal.core.field_names import event_field
 from services.portal.core.forms.criterion_sections import criterion_notes
-from services.reporting.name_order import sorted_by_name
+from services.reporting.engine.name_order import sorted_by_name
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.conference.conferences import conferences, list_conferences
-from services.reporting.projections.conference.standing import read_meeting_kinds
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.log.timeline import (
     TimelineEntry,
@@ -24,13 +23,14 @@ from services.reporting.projections.log.timeline import (
     timeline_entries_by_hash,
 )
 from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.year_kinds import event_year_kinds
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import find_protest, read_unit_scores
-from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.ties import read_ties_by_ballot
+from services.reporting.queries.conference.standing import read_meeting_kinds
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.scoring.score_queries import find_protest, read_unit_scores
+from services.reporting.queries.voting.ballot_queries import list_ballots
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
@@ -57,8 +57,8 @@ if TYPE_CHECKING:
     from services.portal.core.forms.forms import RowNote
     from services.portal.core.ledger.ledger import Ledger
     from services.portal.core.rendering.formatting import Formatter
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.commendations import Commendation
-    from services.reporting.snapshot import ReadSnapshot
 
 _PLEDGE_EVENTS: Final = frozenset({p.PledgeSigned.word(), p.PledgeDeclined.word()})
 _DISTINGUISHING_FIELDS: Final = (

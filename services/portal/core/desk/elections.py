@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.projections.conference.standing import list_year_end_conferences
-from services.reporting.projections.voting.ballot_queries import awaited_repeats
+from services.reporting.queries.conference.standing import list_year_end_conferences
+from services.reporting.queries.voting.ballot_queries import awaited_repeats
 
 if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def is_election_ahead(ledger: Ledger, read: ReadSnapshot, cycle: str, office: str) -> bool:

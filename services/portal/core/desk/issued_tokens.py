@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from datetime import date
 
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.deciding.read_tokens import ReadToken
 
 _TYPES: Final = wire_names(u.ReadTokenIssued, u.KeyRotated)

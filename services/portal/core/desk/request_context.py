@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 ROOT: Final = "/ban-lam-viec"
 _LOADER_SCRIPT: Final = Path(__file__).parent / "templates" / "loading.js"

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.forms.event_fields import cited_files, describe_event, document_kind
-from services.reporting.name_order import name_key
+from services.reporting.engine.name_order import name_key
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
-from services.reporting.projections.reports.report_queries import (
+from services.reporting.queries.reports.report_queries import (
     reports_of_all_periods,
 )
 from thidua.contracts import CONTRACTS
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from services.portal.core.forms.event_fields import CitedFile, EventField
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.formatting import Formatter
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 

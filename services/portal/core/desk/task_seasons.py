@@ -6,7 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.desk.elections import is_election_ahead
-from services.reporting.seasons import conference_season, read_seasons
+from services.reporting.queries.seasons import conference_season, read_seasons
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.seasons import Seasons
+    from services.reporting.queries.seasons import Seasons
 
 CONFERENCE_OPENINGS: Final = (b.ConferenceConvened, b.ConferenceOpened)
 _YEAR_END: Final = (

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 from sqlalchemy import select
 
 from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.secret_ballots.secret_queries import list_secret_vote_positions
+from services.reporting.queries.secret_ballots.secret_queries import list_secret_vote_positions
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import wire_names
@@ -23,7 +23,7 @@ from thidua.voting.exporting import Archives
 if TYPE_CHECKING:
     from collections.abc import Callable, Hashable, Iterator
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 T = TypeVar("T")
 MAX_CACHED: Final = 512

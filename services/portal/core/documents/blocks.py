@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias
 
-from services.reporting.projections.registry.body_names import DOTS, SHORT_BLANK
+from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.text import document_date
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ from services.portal.core.documents.blocks import (
     Paragraph,
     Table,
 )
-from services.reporting.projections.registry.body_names import DOTS
+from services.reporting.queries.registry.body_names import DOTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

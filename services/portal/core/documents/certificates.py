@@ -22,7 +22,7 @@ from pydantic import BaseModel, BeforeValidator, Field, TypeAdapter, field_valid
 from services.portal.core.documents.blocks import MOTTO, STATE, place_and_date
 from services.portal.core.documents.packing import xml_safe
 from services.portal.core.documents.provenance import SANDBOX_MARK
-from services.reporting.projections.registry.body_names import DOTS
+from services.reporting.queries.registry.body_names import DOTS
 from thidua.text import document_date
 
 if TYPE_CHECKING:

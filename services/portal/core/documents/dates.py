@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import Final
 
-from services.reporting.projections.registry.body_names import SHORT_BLANK
+from services.reporting.queries.registry.body_names import SHORT_BLANK
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
 from thidua.text import document_date
 

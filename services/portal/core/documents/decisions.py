@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from services.portal.core.documents.amounts import amount_with_words
 from services.portal.core.documents.blocks import Paragraph
 from services.portal.core.documents.signatures import authority_signature_blocks
-from services.reporting.projections.registry.body_names import (
+from services.reporting.queries.registry.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
 from services.portal.core.documents.blocks import PERSON
 from services.portal.core.rendering.errors import InvalidDetailError
-from services.reporting.projections.registry.body_names import DOTS, SHORT_BLANK
+from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.excel.cells import CellFaultError, day_of
 
 if TYPE_CHECKING:

@@ -12,20 +12,11 @@ from services.portal.core.documents.blocks import DraftingInstruction
 from services.portal.core.documents.dates import to_day
 from services.portal.core.documents.details import Details
 from services.portal.core.documents.names import join_names
-from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import cluster_report
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.pledge.pledge_queries import last_pledge_year
 from services.reporting.projections.recording.offices import Office, find_office
 from services.reporting.projections.recording.records import day_of_entry
-from services.reporting.projections.registry.body_names import SHORT_BLANK
-from services.reporting.projections.registry.members import (
-    day_within_year,
-    list_year_members,
-)
-from services.reporting.projections.registry.unit_queries import get_name_lookup
-from services.reporting.projections.rulebook.issuers import Issuer, awarding_bodies_by_title
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.scoring.ranking import (
     Ranking,
@@ -33,8 +24,17 @@ from services.reporting.projections.scoring.ranking import (
     ranking_history,
     rulebook_of_ranking,
 )
-from services.reporting.projections.voting.ballot_queries import list_nominations
 from services.reporting.projections.year.cycles import steps
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.pledge.pledge_queries import last_pledge_year
+from services.reporting.queries.registry.body_names import SHORT_BLANK
+from services.reporting.queries.registry.members import (
+    day_within_year,
+    list_year_members,
+)
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.rulebook.issuers import Issuer, awarding_bodies_by_title
+from services.reporting.queries.voting.ballot_queries import list_nominations
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
@@ -47,12 +47,12 @@ if TYPE_CHECKING:
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.targets import TargetWording
-    from services.reporting.projections.awards.award_queries import Award
-    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
-    from services.reporting.projections.registry.unit_queries import UnitNameLookup
+    from services.reporting.engine.rows import Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.rulebook.rules import Rulebook
-    from services.reporting.rows import Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.queries.awards.award_queries import Award
+    from services.reporting.queries.pledge.pledge_queries import PledgeTarget
+    from services.reporting.queries.registry.unit_queries import UnitNameLookup
     from thidua.contracts import units as u
 
 

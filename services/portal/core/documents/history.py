@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING
 
 from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.rendering.formatting import Formatter
-from services.reporting.as_of import replay_excerpt
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.registry.units import authorities
+from services.reporting.projector.as_of import replay_excerpt
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Sequence
 
-    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.engine.projected_entry import ProjectedEntry
 
 
 def source_positions(data: DocumentData) -> list[int]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.core.documents.letterheads import body_key
 from services.portal.core.documents.names import slug
-from services.reporting.projections.registry.body_names import is_peoples_committee
+from services.reporting.queries.registry.body_names import is_peoples_committee
 from thidua_server.law.in_force import regime
 
 if TYPE_CHECKING:

@@ -12,8 +12,8 @@ from services.reporting.projections.recording.offices import (
     find_authority_office,
     find_office_place,
 )
-from services.reporting.projections.registry.body_names import SHORT_BLANK, parent_by_name
 from services.reporting.projections.registry.letterheads import letterhead
+from services.reporting.queries.registry.body_names import SHORT_BLANK, parent_by_name
 from thidua.clock import local_day
 from thidua.deciding.same_name import is_same_name
 

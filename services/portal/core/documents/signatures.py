@@ -15,8 +15,8 @@ from services.portal.core.documents.signers import (
     signer_for,
     statutory_head,
 )
-from services.reporting.projections.pledge.pledge_queries import find_signer_role
-from services.reporting.projections.registry.body_names import DOTS, signer_title_for_organisation
+from services.reporting.queries.pledge.pledge_queries import find_signer_role
+from services.reporting.queries.registry.body_names import DOTS, signer_title_for_organisation
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final, NamedTuple
 
-from services.reporting.projections.registry.body_names import (
+from services.reporting.queries.registry.body_names import (
     ANY_HEAD,
     SignerTitle,
     is_peoples_committee,

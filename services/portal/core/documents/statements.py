@@ -9,7 +9,7 @@ from itertools import zip_longest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.core.documents import blocks as b
-from services.reporting.projections.registry.body_names import SHORT_BLANK
+from services.reporting.queries.registry.body_names import SHORT_BLANK
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

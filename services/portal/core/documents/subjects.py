@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.year.audiences import list_participants
+from services.reporting.queries.year.audiences import list_participants
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

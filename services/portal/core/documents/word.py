@@ -19,7 +19,7 @@ from services.portal.core.documents import blocks as a
 from services.portal.core.documents.packing import strip_timestamps, xml_safe
 from services.portal.core.documents.provenance import MAX_PROPERTY_LENGTH
 from services.portal.core.documents.word_template import WIDTH, blank_document, create_xml_element
-from services.reporting.projections.registry.body_names import DOTS
+from services.reporting.queries.registry.body_names import DOTS
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -21,8 +21,8 @@ from thidua.tlog.tiles import WIDTH
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from services.reporting.projections.log.subject_index import SubjectIndex
-    from services.reporting.withholding import TextMask
+    from services.reporting.engine.withholding import TextMask
+    from services.reporting.queries.log.subject_index import SubjectIndex
     from thidua.contracts import Event
     from thidua.deciding import Judge
     from thidua.tlog.tiles import TileFolder

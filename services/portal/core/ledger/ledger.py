@@ -19,10 +19,10 @@ from services.pledges import queries as pledges
 from services.portal.core.ledger.earlier_years import LazyCycleStateLoader
 from services.portal.core.rendering.errors import LogLoadingError
 from services.portal.core.sealed_entries import read_archived_entry_bytes
-from services.reporting.name_order import sorted_by_name
-from services.reporting.projections.log.subject_index import subject_index
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
-from services.reporting.withholding import TextMask, load_mask
+from services.reporting.engine.name_order import sorted_by_name
+from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.engine.withholding import TextMask, load_mask
+from services.reporting.queries.log.subject_index import subject_index
 from services.units import queries as units
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from services.portal.core.rendering.fragments import Fragment
-    from services.reporting.spreadsheets import Cell
+    from services.reporting.queries.spreadsheets import Cell
 
 
 class FileTable(NamedTuple):

@@ -22,9 +22,9 @@ if TYPE_CHECKING:
 
     from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.log.timeline import TimelineEntry
     from services.reporting.projections.recording.records import Record
+    from services.reporting.queries.awards.award_queries import Award
 
 _MAX_SHORT_TEXT: Final = 160
 _MAX_FILE_NAME: Final = 150

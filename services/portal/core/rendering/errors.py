@@ -14,7 +14,7 @@ from starlette.exceptions import HTTPException
 
 from services.archive.pending_takedowns import TakedownsPendingError
 from services.portal.core.history_cache import InvalidAsOfError, StillRebuildingError
-from services.reporting.snapshot import NoReadModelsError
+from services.reporting.engine.snapshot import NoReadModelsError
 from thidua.errors import RejectError, RetryError, ThiduaError
 from thidua.refusals import Code, problem
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError

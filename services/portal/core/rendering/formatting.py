@@ -36,19 +36,19 @@ from services.reporting.projections.registry.organisations import (
     read_cluster_terminology,
     read_shared_terminology,
 )
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.year_kinds import cluster_year_kind, year_kinds_under
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
-from services.reporting.projections.scoring.tie_figures import read_tie_figures
-from services.reporting.projections.scoring.total_parts import name_part
-from services.reporting.projections.voting.ballot_queries import ballot_names
-from services.reporting.projections.voting.conclusion import (
+from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.scoring.tie_figures import read_tie_figures
+from services.reporting.queries.scoring.total_parts import name_part
+from services.reporting.queries.voting.ballot_queries import ballot_names
+from services.reporting.queries.voting.conclusion import (
     describe_ballot_outcome,
     describe_vote_threshold,
 )
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.voting.void_reasons import translate_void_reason
-from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.voting.void_reasons import translate_void_reason
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.contracts import CONTRACTS
 from thidua.contracts.pass_fail import PASSED
@@ -68,13 +68,13 @@ if TYPE_CHECKING:
     from pydantic import BaseModel
 
     from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.outdated_marks import OutdatedResult
-    from services.reporting.progress import Board, Cell, PendingStep
-    from services.reporting.projections.awards.award_queries import Award
+    from services.reporting.engine.outdated_marks import OutdatedResult
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-    from services.reporting.projections.scoring.total_parts import TotalPart
-    from services.reporting.projections.voting.ballot_queries import Ballot
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.queries.awards.award_queries import Award
+    from services.reporting.queries.progress import Board, Cell, PendingStep
+    from services.reporting.queries.scoring.total_parts import TotalPart
+    from services.reporting.queries.voting.ballot_queries import Ballot
     from thidua.contracts.rulebook import ScoringTableV4
 
 NOTHING: Final = "–"

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.officers.seat_sentences import vacancies
-from services.reporting.projections.officers.seats import read_seats
+from services.reporting.queries.officers.seat_sentences import vacancies
+from services.reporting.queries.officers.seats import read_seats
 
 if TYPE_CHECKING:
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def leadership_context(read: ReadSnapshot, cycle: str) -> dict[str, Any]:

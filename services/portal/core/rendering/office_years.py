@@ -13,7 +13,7 @@ from thidua.words.years import joint_name
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 _PATTERNS: Final = {
     phrase: re.compile(phrase(r"(\S+)", "([0-9]{4})"))

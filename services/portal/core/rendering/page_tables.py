@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.spreadsheets import Cell
+    from services.reporting.queries.spreadsheets import Cell
 
 Kind = Literal["text", "number", "date"]
 _CSS_CLASSES: Final = {"text": "", "number": "n", "date": "day"}

@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.archive.store import SealedLog
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.tlog.notes import Checkpoint
 
 _LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#]*)')

@@ -18,13 +18,13 @@ from fastapi.responses import RedirectResponse, StreamingResponse
 
 from services.portal.core.rendering.downloads import RenderedPage
 from services.portal.core.rendering.errors import require_found
-from services.reporting import spreadsheets
+from services.reporting.queries import spreadsheets
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
     from services.portal.core.rendering.downloads import FileTable
-    from services.reporting.spreadsheets import Cell
+    from services.reporting.queries.spreadsheets import Cell
 
 PageHandler: TypeAlias = Callable[[Request], Awaitable[Response]]
 

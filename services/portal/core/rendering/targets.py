@@ -9,8 +9,8 @@ from thidua.contracts.pass_fail import PASSED, is_pass_fail_limit
 from thidua.words.targets import describe_counted_years
 
 if TYPE_CHECKING:
-    from services.reporting.projections.pledge.counted_results import CountedResult
-    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
+    from services.reporting.queries.pledge.counted_results import CountedResult
+    from services.reporting.queries.pledge.pledge_queries import PledgeTarget
 
 
 class Target(Protocol):

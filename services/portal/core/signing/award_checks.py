@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Obstacle, Question
-from services.reporting.projections.rulebook.issuers import find_issuer
+from services.reporting.queries.rulebook.issuers import find_issuer
 from thidua.contracts import wire_names
 from thidua.contracts.ballots import AwardDecidedV2
 from thidua.deciding.registry import regulation_in_force

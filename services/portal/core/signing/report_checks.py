@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.signing.findings import Finding, Information, Question
-from services.reporting.projections.reports.report_queries import has_content, submitted_reports
+from services.reporting.queries.reports.report_queries import has_content, submitted_reports
 from services.units.queries import reporting
 from thidua.clock import local_day
 from thidua.contracts import units as u

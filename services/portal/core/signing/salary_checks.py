@@ -11,7 +11,7 @@ from services.portal.core.field_names import dumped_event_field
 from services.portal.core.ledger.base_salary import unrecorded_salary
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Information
-from services.reporting.projections.awards.award_queries import rewards_in_force
+from services.reporting.queries.awards.award_queries import rewards_in_force
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import BaseSalarySet
 

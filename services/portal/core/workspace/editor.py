@@ -24,7 +24,7 @@ from services.portal.core.workspace.cells import (
 )
 from services.portal.core.workspace.draft import Change
 from services.portal.core.workspace.recorded import RecordedYear
-from services.reporting.projections.pledge.pledge_queries import last_pledge_year
+from services.reporting.queries.pledge.pledge_queries import last_pledge_year
 from thidua.client.validation import faults_in
 from thidua.clock import local_day
 from thidua.contracts.ballots import Office

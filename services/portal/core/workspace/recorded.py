@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from datetime import date
 
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import Event, EventData
 
 

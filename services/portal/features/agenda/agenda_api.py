@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.tasks import Task
     from services.portal.core.routing import Site
     from services.portal.features.evidence.missing_files import MissingFile
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.deciding.offers import Offer
 
 Language = Annotated[Literal["vi", "en"], Query(alias="lang")]

@@ -20,7 +20,6 @@ from services.portal.core.rendering.qr_codes import qr_code
 from services.portal.core.sealed_entries import read_archived_entry_with_proof
 from services.portal.features.audit.entry_way import trace_entry
 from services.portal.features.audit.receipts import MAX_RECEIPT_LENGTH, check_receipt
-from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
 from services.reporting.projections.log.corrections import list_corrections
 from services.reporting.projections.log.parked import parked_entries
@@ -32,6 +31,7 @@ from services.reporting.projections.log.timeline import (
     timeline_entries_at_positions,
 )
 from services.reporting.projections.takedowns import read_entry_takedowns
+from services.reporting.projector.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from thidua.contracts import service_of
 
 if TYPE_CHECKING:

@@ -7,20 +7,20 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.sealed_entries import read_archived_entry_bytes
-from services.reporting.projections.log.derived_entries import SERVICE_SOURCES, derived_positions
 from services.reporting.projections.log.timeline import (
     find_timeline_entry,
     timeline_entries_at_positions,
 )
 from services.reporting.projections.year.cycles import cycles
+from services.reporting.queries.log.derived_entries import SERVICE_SOURCES, derived_positions
 from thidua.contracts import SERVICES, service_of
 from thidua.log import read_entry
 from thidua.signing.jws import payload_of
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.snapshot import ReadSnapshot
 
 SEARCHED_ENTRIES: Final = 500
 """

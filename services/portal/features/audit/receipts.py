@@ -15,7 +15,7 @@ from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 MAX_RECEIPT_LENGTH: Final = 16_384
 _HASH: Final = re.compile(r"[A-Za-z0-9_-]{43}", re.ASCII)

@@ -25,9 +25,9 @@ from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.subjects import YEAR
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
 from services.portal.features.conference.minutes import proposing_conference
-from services.reporting.projections.awards.award_queries import decisions_of_day, read_awards
-from services.reporting.projections.awards.progress_queries import read_award_progress
-from services.reporting.projections.registry.body_names import (
+from services.reporting.queries.awards.award_queries import decisions_of_day, read_awards
+from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.queries.registry.body_names import (
     SHORT_BLANK,
     signer_title_for_organisation,
 )
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.awards.award_queries import Award
+    from services.reporting.queries.awards.award_queries import Award
 
 
 def decision_codes(data: DocumentData) -> list[str]:

@@ -42,16 +42,16 @@ from services.portal.core.documents.subjects import year_subject_if
 from services.portal.features.conference.minutes import proposing_conference
 from services.portal.features.reports.documents import target_results
 from services.portal.features.voting.counting_minutes import format_percentage
-from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.awards.statistics import awards_only_imported
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.dossier_queries import list_dossiers
-from services.reporting.projections.registry.body_names import (
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.awards.statistics import awards_only_imported
+from services.reporting.queries.dossier_queries import list_dossiers
+from services.reporting.queries.registry.body_names import (
     DOTS,
     SHORT_BLANK,
     submission_addressee,
 )
-from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.queries.voting.ballot_queries import list_ballots
 from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
@@ -59,8 +59,8 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.awards.award_queries import Award
-    from services.reporting.projections.voting.ballot_queries import Ballot
+    from services.reporting.queries.awards.award_queries import Award
+    from services.reporting.queries.voting.ballot_queries import Ballot
     from thidua_server.rules.award_progress import State
 
 _YEARS_BACK: Final = 5

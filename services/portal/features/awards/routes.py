@@ -12,16 +12,16 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.reporting.projections.awards.award_queries import Awards, read_awards
-from services.reporting.projections.awards.council_results import read_council_results
-from services.reporting.projections.awards.progress_queries import read_award_progress
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.rulebook.issuers import awarding_bodies_by_title
 from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.queries.awards.award_queries import Awards, read_awards
+from services.reporting.queries.awards.council_results import read_council_results
+from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def _api(site: Site) -> APIRouter:

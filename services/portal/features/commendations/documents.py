@@ -21,9 +21,9 @@ from services.portal.core.documents.letterheads import as_of_typed_date
 from services.portal.core.documents.openings import decision_opening, unit_document_opening
 from services.portal.core.documents.signatures import signature_block, unit_head_signature
 from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
-from services.reporting.projections.awards.award_queries import decisions_of_day
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.registry.body_names import submission_addressee
+from services.reporting.queries.awards.award_queries import decisions_of_day
+from services.reporting.queries.registry.body_names import submission_addressee
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument

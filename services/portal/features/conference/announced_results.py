@@ -11,7 +11,7 @@ from thidua.contracts import ballots as b
 if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
     from services.portal.features.conference.conference import ConferenceView
-    from services.reporting.projections.voting.ballot_queries import Ballot
+    from services.reporting.queries.voting.ballot_queries import Ballot
     from thidua.contracts.remedies import Bilingual
 
 _WITHOUT_VOTE: Final = (b.TitleAgreed.word(), b.TieDecided.word())

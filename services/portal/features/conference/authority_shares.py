@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.projections.secret_ballots.share_keepers import key_keeper, share_keepers
+from services.reporting.queries.secret_ballots.share_keepers import key_keeper, share_keepers
 from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ import hashlib
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.ballots import queries as ballots
-from services.reporting.projections.log.latest_entries import (
+from services.reporting.queries.log.latest_entries import (
     last_positions_by_unit,
     last_recorded_position,
 )
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import Ledger
     from services.portal.features.conference.conference import ConferenceView
     from services.portal.features.conference.headline import Announcement
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 _VOTES: Final = {*wire_names(VoteCast), *wire_names(SecretVoteCast)}
 

@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.field_names import event_field
 from services.portal.features.secret_ballots.secret_drafts import ELECTION_DRAFTED
-from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.conference.standing import list_year_end_conferences
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
 from services.reporting.projections.registry.organisations import find_cluster_organisation
 from services.reporting.projections.rulebook.rules import find_rulebook, title_names
 from services.reporting.projections.scoring.ranking import ranking_versions
-from services.reporting.projections.voting.ballot_queries import (
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.conference.standing import list_year_end_conferences
+from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.queries.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from services.ballots.queries import YearEndState
     from services.portal.core.desk.tasks import Task
     from services.portal.core.ledger.ledger import Ledger
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.deciding.offers import Offer
     from thidua.deciding.registry import Registry

@@ -37,8 +37,8 @@ from services.portal.features.conference.steps.secret_ballot import closing_rule
 from services.portal.features.conference.steps.step import STEP_FIELD, Screen, plan_step
 from services.portal.features.secret_ballots.secret_tasks import secret_tasks, voiding_path
 from services.portal.features.secret_ballots.trustee_page import trustee_path
-from services.reporting.projections.year.board import latest_result_position
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.year.board import latest_result_position
 from thidua.clock import local_day
 from thidua.contracts.ballots import RollCallClosed
 from thidua.contracts.subject import parse_subject

@@ -22,8 +22,8 @@ from services.portal.core.documents.signatures import chair_signature_blocks
 from services.portal.core.documents.subjects import without_duplicates
 from services.portal.features.conference.slips import read_slips
 from services.reporting.projections.conference.conferences import conferences, list_conferences
-from services.reporting.projections.conference.standing import read_meeting_kinds
-from services.reporting.projections.voting.ballot_queries import ballot_summaries, list_ballots
+from services.reporting.queries.conference.standing import read_meeting_kinds
+from services.reporting.queries.voting.ballot_queries import ballot_summaries, list_ballots
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import OfficialDocument

@@ -18,8 +18,8 @@ from services.portal.features.conference.conference import (
     shorten_names,
 )
 from services.portal.features.conference.headline import read_announcement
-from services.reporting.projections.voting.ballot_queries import awaited_repeats
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.voting.ballot_queries import awaited_repeats
 from thidua.clock import local_day
 
 if TYPE_CHECKING:

@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.portal.features.conference.conference import item_key
 from services.portal.features.conference.steps.agenda import CLOSING, PLEDGE
 from services.portal.features.conference.steps.next_year import offices_awaited_by_pledge
-from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.pledge.pledges import drafts, signatures
-from services.reporting.projections.secret_ballots.secret_queries import (
-    questions_registered_for_since,
-)
-from services.reporting.projections.voting.ballot_queries import has_ballot_since
 from services.reporting.projections.voting.outdated import has_annulled_result_since
 from services.reporting.projections.voting.ties import read_ties_by_ballot
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.secret_ballots.secret_queries import (
+    questions_registered_for_since,
+)
+from services.reporting.queries.voting.ballot_queries import has_ballot_since
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from services.portal.features.conference.conference import ConferenceView
     from services.portal.features.conference.steps.agenda import Agenda
     from services.portal.features.conference.steps.step import Screen
-    from services.reporting.projections.voting.ballot_queries import BallotDetails
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
+    from services.reporting.queries.voting.ballot_queries import BallotDetails
 
 
 class Result(NamedTuple):

@@ -36,23 +36,23 @@ from services.portal.features.scoring.documents import left_out_notes, ranking_n
 from services.reporting.projections.conference.attendance import Sitting, list_sittings
 from services.reporting.projections.conference.conference_records import read_vote_records
 from services.reporting.projections.conference.conferences import conferences, list_conferences
-from services.reporting.projections.conference.standing import read_meeting_kinds
 from services.reporting.projections.log.corrections import item_events
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.scoring.ranking import Ranking, find_ranking
-from services.reporting.projections.voting.ballot_queries import (
+from services.reporting.projections.voting.outdated import list_ballot_annulments
+from services.reporting.queries.conference.standing import read_meeting_kinds
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.voting.ballot_queries import (
     list_ballots,
 )
-from services.reporting.projections.voting.outdated import list_ballot_annulments
 from thidua.contracts.ballots import ConferenceClosed
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.conference.conferences import Conference
-    from services.reporting.projections.voting.ballot_queries import Ballot
+    from services.reporting.queries.awards.award_queries import Award
+    from services.reporting.queries.voting.ballot_queries import Ballot
 
 SCORES_TITLE: Final = "Chấm điểm, xếp hạng thi đua"
 

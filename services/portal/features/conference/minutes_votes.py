@@ -13,14 +13,14 @@ from services.portal.features.voting.counting_minutes import (
     remark_on_blank_votes,
 )
 from services.reporting.projections.conference.attendance import changes_during_ballot
-from services.reporting.projections.voting.ballot_queries import ballot_details
-from services.reporting.projections.voting.conclusion import describe_ballot_outcome
-from services.reporting.projections.voting.slips import count_slips
+from services.reporting.queries.voting.ballot_queries import ballot_details
+from services.reporting.queries.voting.conclusion import describe_ballot_outcome
+from services.reporting.queries.voting.slips import count_slips
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.voting.ballot_queries import Ballot
+    from services.reporting.queries.voting.ballot_queries import Ballot
 
 
 def is_election(ballot: Ballot) -> bool:

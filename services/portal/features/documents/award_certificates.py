@@ -10,11 +10,11 @@ from services.portal.core.documents.legal_bases import decision_number
 from services.portal.core.documents.letterheads import issuing_place
 from services.portal.core.documents.signatures import issuer_signer
 from services.portal.features.commendations.documents import commended_person
-from services.reporting.projections.awards.award_queries import Award, read_awards
 from services.reporting.projections.commendations import Commendation, list_commendations
 from services.reporting.projections.log.corrections import items_in_order
-from services.reporting.projections.registry.body_names import DOTS, SHORT_BLANK
 from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.queries.awards.award_queries import Award, read_awards
+from services.reporting.queries.registry.body_names import DOTS, SHORT_BLANK
 from thidua.contracts import ballots as b
 from thidua.contracts.commendations import CommendationDecided
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class Conferred(NamedTuple):

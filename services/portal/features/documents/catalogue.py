@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.documents.blocks import OfficialDocument
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

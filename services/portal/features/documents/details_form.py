@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.documents.details import Blank
     from services.portal.features.documents.catalogue import DocumentKind
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 class DetailsForm(NamedTuple):

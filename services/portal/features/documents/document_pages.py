@@ -29,17 +29,17 @@ from services.portal.features.documents.details_form import details_form
 from services.portal.features.documents.dossier import build_dossier, missing_documents
 from services.portal.features.documents.downloads import Typed, download
 from services.portal.features.documents.files import file_extensions, render_file
-from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.registry.unit_queries import get_name_lookup
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
     from services.portal.core.documents.provenance import Provenance
     from services.portal.core.routing import Site
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 _YEAR: Final = "{authority}/{cluster}/{year}"
 _COUNTING: Final = "bien-ban-kiem-phieu"

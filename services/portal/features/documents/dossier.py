@@ -18,17 +18,17 @@ from services.portal.core.documents.blocks import (
 from services.portal.core.documents.packing import reproducible_zip
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS
 from services.portal.features.documents.files import File, render_files
-from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.log.entries import last_arrival_time
 from services.reporting.projections.registry.organisations import read_cluster_terminology
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.requirements import (
     missing_required_documents,
     required_documents,
 )
-from services.reporting.projections.scoring.score_queries import list_uploads_of_file
 from services.reporting.projections.takedowns import files_taken_down
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.dossier_queries import list_dossiers
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.scoring.score_queries import list_uploads_of_file
 from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.documents.details import Details
     from services.portal.core.documents.provenance import Provenance
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 _UNIT_DOCUMENTS: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
 CLUSTER_DOCUMENTS: Final = (

@@ -17,16 +17,16 @@ from services.portal.core.documents.subjects import YEAR
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards.proposal_documents import build_award_proposal_letter
 from services.portal.features.conference.minutes import conference_minutes
-from services.reporting.filed_papers import list_filed_papers
-from services.reporting.outdated_marks import FiledPaper, OutdatedResult, TextChange
+from services.reporting.engine.outdated_marks import FiledPaper, OutdatedResult, TextChange
 from services.reporting.projections.typing_errors import list_typing_errors
+from services.reporting.queries.filed_papers import list_filed_papers
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 _BUILDERS: Final = {"minutes": conference_minutes, "cluster-report": build_award_proposal_letter}
 _MAX_STOPS: Final = 16

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from services.portal.core.documents.details import Details
     from services.portal.core.documents.provenance import Provenance
     from services.portal.features.documents.catalogue import DocumentKind
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

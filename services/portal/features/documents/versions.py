@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.projections.log.corrections import replacements_at_positions
-from services.reporting.projections.reports.report_queries import list_reports
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import annulled_proposal_positions
+from services.reporting.queries.reports.report_queries import list_reports
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -15,10 +15,10 @@ from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batches import find_batches
 from services.portal.features.documents.dossier import uploaded_files
 from services.portal.features.dossiers.dossiers import group_by_section, proposed_units
-from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.awards.council_results import read_council_results
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.awards.council_results import read_council_results
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import DossierRequirementsSet
 

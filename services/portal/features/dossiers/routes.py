@@ -15,11 +15,11 @@ from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.documents.dossier import missing_documents
 from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
 from services.portal.features.dossiers.dossiers_page import dossier_pages
-from services.reporting.projections.awards.progress_queries import read_award_progress
-from services.reporting.projections.dossier_queries import Dossier, list_dossiers
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.rulebook.requirements import required_documents
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.queries.awards.progress_queries import read_award_progress
+from services.reporting.queries.dossier_queries import Dossier, list_dossiers
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -13,8 +13,8 @@ from services.portal.core.desk.request_context import ROOT
 from services.portal.core.desk.submissions import submissions_at_positions
 from services.portal.core.desk.tasks import task_name
 from services.portal.features.evidence.upload_places import find_upload_place
-from services.reporting.projections.evidence.absent_files import list_absent_files
-from services.reporting.projections.log.resent_entries import list_restores, resent_positions
+from services.reporting.queries.evidence.absent_files import list_absent_files
+from services.reporting.queries.log.resent_entries import list_restores, resent_positions
 from thidua.clock import local_day
 from thidua.contracts.citations import cited_files_by_owner
 from thidua.contracts.units import EvidenceStoredV2

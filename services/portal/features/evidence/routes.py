@@ -12,9 +12,9 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.routing import CYCLE_API, Feature
 from services.portal.features.evidence.missing_file_page import missing_file_pages
-from services.reporting.projections.registry.unit_queries import find_unit
-from services.reporting.projections.scoring.score_queries import EvidenceFile, list_evidence_files
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.engine.snapshot import ReadSnapshot
+from services.reporting.queries.registry.unit_queries import find_unit
+from services.reporting.queries.scoring.score_queries import EvidenceFile, list_evidence_files
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

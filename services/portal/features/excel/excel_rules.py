@@ -6,16 +6,16 @@ import json
 from typing import TYPE_CHECKING
 
 from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
-from services.reporting.projections.registry.members import list_year_members
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.queries.registry.members import list_year_members
+from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.contracts import pledges as p
 from thidua.excel.rules import Kind, Named, Rules, RulesMissingError, rules_of
 
 if TYPE_CHECKING:
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.excel.rules import Rules
 
 PAGE: Final = "/{code}/{task}/excel"

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.field_specs import FieldSpec
     from services.portal.core.forms.form_parsing import FormInput
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.excel.checking import Draft, Report
     from thidua.excel.forms import Form
     from thidua.excel.rules import Rules

@@ -12,15 +12,15 @@ from markdown_it import MarkdownIt
 from markupsafe import Markup
 
 from services.portal.core.rendering.navigation import HELP, heading_anchor
-from services.reporting.search_tokens import contains_phrase, tokenise
+from services.reporting.engine.search_tokens import contains_phrase, tokenise
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from markdown_it.token import Token
 
-    from services.reporting.full_text import SearchPhrase
-    from services.reporting.search_tokens import SearchQuery
+    from services.reporting.engine.full_text import SearchPhrase
+    from services.reporting.engine.search_tokens import SearchQuery
 
 FOLDER: Final = Path(__file__).with_name("guide")
 PICTURES: Final = FOLDER / "pictures"

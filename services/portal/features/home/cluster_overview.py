@@ -12,16 +12,16 @@ from services.portal.core.desk.task_cells import task_path
 from services.portal.core.rendering.paging import ListPage, paginate
 from services.portal.features.home.cycle_cache import CycleCache
 from services.portal.features.home.idle_chores import idle_chores
-from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.projections.officers.leadership import acting_officers, preload_officers
-from services.reporting.projections.officers.seat_sentences import Vacancy, vacancies
-from services.reporting.projections.officers.seats import read_seats
 from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.registry.units import clusters
-from services.reporting.projections.year.board import read_progress_boards
 from services.reporting.projections.year.cycles import Cycle, cycles
-from services.reporting.stages import read_stages
-from services.reporting.unused_steps import unused_steps
+from services.reporting.queries.authority_work import count_pending_authority_tasks
+from services.reporting.queries.officers.seat_sentences import Vacancy, vacancies
+from services.reporting.queries.officers.seats import read_seats
+from services.reporting.queries.stages import read_stages
+from services.reporting.queries.unused_steps import unused_steps
+from services.reporting.queries.year.board import read_progress_boards
 from thidua.clock import local_day
 from thidua.contracts.base import next_year
 from thidua.contracts.units import DeadlineExtended
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.rendering.formatting import Formatter
-    from services.reporting.progress import Board
+    from services.reporting.queries.progress import Board
     from thidua.deciding.registry import Registry
 
 StateFilter = Literal["", "can-xu-ly", "qua-han", "dang-thuc-hien", "chua-mo", "da-ket-thuc"]

@@ -11,7 +11,7 @@ from thidua.contracts.subject import parse_subject
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 T = TypeVar("T")
 

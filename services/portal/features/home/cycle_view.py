@@ -26,27 +26,27 @@ from services.portal.features.year.step_tasks import (
     task_for_step,
     with_due_steps_required,
 )
-from services.reporting.progress import OUTSTANDING, REMINDER_PERIOD
 from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.officers.leadership import acting_officers
-from services.reporting.projections.officers.seat_sentences import Vacancy, vacancies
 from services.reporting.projections.recording.records import (
     find_recorders_for_unit,
     read_paper_records,
 )
-from services.reporting.projections.reports.report_queries import list_reports
 from services.reporting.projections.rulebook.rules import cycle_regulation, is_registration_required
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import (
+from services.reporting.projections.year.cycles import Cycle, find_cycle
+from services.reporting.queries.officers.seat_sentences import Vacancy, vacancies
+from services.reporting.queries.progress import OUTSTANDING, REMINDER_PERIOD
+from services.reporting.queries.reports.report_queries import list_reports
+from services.reporting.queries.scoring.score_queries import (
     list_cross_check_teams,
     list_open_protests,
 )
-from services.reporting.projections.scoring.self_scores import SelfScore, read_self_scores
-from services.reporting.projections.year.board import reached_milestones, read_progress_board
-from services.reporting.projections.year.cycles import Cycle, find_cycle
-from services.reporting.seasons import Seasons, read_seasons
-from services.reporting.stages import Stage, read_stages
-from services.reporting.unused_steps import is_unsent_report, unused_steps
+from services.reporting.queries.scoring.self_scores import SelfScore, read_self_scores
+from services.reporting.queries.seasons import Seasons, read_seasons
+from services.reporting.queries.stages import Stage, read_stages
+from services.reporting.queries.unused_steps import is_unsent_report, unused_steps
+from services.reporting.queries.year.board import reached_milestones, read_progress_board
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
@@ -68,10 +68,10 @@ if TYPE_CHECKING:
     from services.portal.core.signing.batches import Batch
     from services.portal.features.dossiers.unit_files import UnitFiles
     from services.portal.features.scoring.protests import ContestableScore
-    from services.reporting.authority_work import Chore
-    from services.reporting.progress import Board, BoardRow, Cell, PendingStep
+    from services.reporting.engine.rows import Row
     from services.reporting.projections.scoring.ranking import Ranking
-    from services.reporting.rows import Row
+    from services.reporting.queries.authority_work import Chore
+    from services.reporting.queries.progress import Board, BoardRow, Cell, PendingStep
 
 _OFFICER_EVENTS: Final = frozenset(
     contract.data.word()

@@ -37,10 +37,10 @@ from services.portal.features.officers.secretaries import former_secretaries
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
 from services.portal.features.reports.replacement_notices import replacement_notices
 from services.portal.features.secret_ballots.secret_tasks import desk_secret_tasks
-from services.reporting.filed_papers import outdated_results_and_papers
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
-from services.reporting.projections.year.board import latest_result_position
+from services.reporting.queries.filed_papers import outdated_results_and_papers
+from services.reporting.queries.year.board import latest_result_position
 from thidua.clock import local_day
 from thidua.contracts.subject import parse_subject
 

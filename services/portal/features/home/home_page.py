@@ -9,27 +9,27 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.rendering.paging import PageNumber, paginate
-from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.officers.seats import read_officers
-from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.registry.cluster_order import sort_by_cluster
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.board import read_progress_boards
 from services.reporting.projections.year.cycles import cycles, find_cycle, milestones
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.officers.seats import read_officers
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.year.board import read_progress_boards
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
-    from services.reporting.progress import Board
-    from services.reporting.projections.awards.award_queries import Award
-    from services.reporting.projections.officers.seats import Officers
-    from services.reporting.projections.pledge.pledge_queries import Pledge
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.projections.year.cycles import Cycle
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.queries.awards.award_queries import Award
+    from services.reporting.queries.officers.seats import Officers
+    from services.reporting.queries.pledge.pledge_queries import Pledge
+    from services.reporting.queries.progress import Board
 
 CLUSTERS_PER_PAGE: Final = 5
 

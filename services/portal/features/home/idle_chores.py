@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.authority_work import Chore
-from services.reporting.projections.dossier_queries import count_dossiers, unreceived_dossiers
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.officers import list_elected_units
 from services.reporting.projections.recording.records import paper_records
 from services.reporting.projections.year.cycles import cycles
+from services.reporting.queries.authority_work import Chore
+from services.reporting.queries.dossier_queries import count_dossiers, unreceived_dossiers
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.deciding.registry import regulation_in_force

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.fragments import Fragment
     from services.portal.features.home.cycle_view import CycleView
-    from services.reporting.progress import Cell
+    from services.reporting.queries.progress import Cell
 
 
 class ProgressCells:

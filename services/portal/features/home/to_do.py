@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.core.desk.elections import awaits_election
 from services.portal.core.desk.tasks import sort_by_urgency
-from services.reporting.projections.conference.standing import is_meeting_awaited
+from services.reporting.queries.conference.standing import is_meeting_awaited
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 

@@ -7,13 +7,13 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Literal
 
 from services.portal.features.scoring.point_changes import PointChange, PointChanges
-from services.reporting.projections.awards.award_queries import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import is_scored, read_unit_scores
-from services.reporting.projections.scoring.self_scores import SelfScore, read_self_scores
-from services.reporting.projections.scoring.total_parts import Line, TotalPart, unlisted_parts
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.scoring.score_queries import is_scored, read_unit_scores
+from services.reporting.queries.scoring.self_scores import SelfScore, read_self_scores
+from services.reporting.queries.scoring.total_parts import Line, TotalPart, unlisted_parts
 from services.units import queries as units
 from thidua.contracts.base import format_points
 
@@ -22,9 +22,9 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
-    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-    from services.reporting.projections.scoring.score_queries import Scores
+    from services.reporting.queries.awards.award_queries import Award
+    from services.reporting.queries.scoring.score_queries import Scores
     from thidua.contracts.rulebook import ScoringTableV5
     from thidua.contracts.units import StandingV2
 

@@ -24,7 +24,7 @@ from services.portal.core.documents.signers import (
 from services.portal.core.field_names import with_fields
 from services.portal.features.honours.reasons import describe_condition, outcome_words
 from services.portal.features.honours.year_decisions import certified_titles
-from services.reporting.projections.registry.body_names import (
+from services.reporting.queries.registry.body_names import (
     DOTS,
     SHORT_BLANK,
     SignerTitle,

@@ -46,8 +46,8 @@ from services.portal.features.rulebook.honour_rules import honour_rules_for
 from services.reporting.projections.log.corrections import item_events, recorded_item_key
 from services.reporting.projections.recording.offices import find_authority_office, find_office
 from services.reporting.projections.registry.letterheads import Letterhead, letterhead
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.registry.year_kinds import staff_year
+from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts.topics.honours import MAX_DECISIONS

@@ -20,7 +20,7 @@ from services.portal.features.officers.hand_over import latest_hand_over
 from services.portal.features.officers.secretaries import has_secretary
 from services.portal.features.registry.registry_tables import matching_units
 from services.reporting.projections.keys.invitations import find_invitations, invitations
-from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.queries.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
 from thidua.client.invitation import SETUP_PATH
 from thidua.clock import format_instant, local_day
@@ -31,8 +31,8 @@ if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import Ledger, LiveLedger
     from services.portal.core.rendering.renderer import Renderer
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.keys.invitations import Invitation
-    from services.reporting.snapshot import ReadSnapshot
 
 JOIN_PATH: Final = "/tham-gia"
 """The path of the set-up link, which becomes the first user's invitation once the log exists."""

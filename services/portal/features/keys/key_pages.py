@@ -12,7 +12,7 @@ from services.portal.core.desk.issued_tokens import valid_tokens
 from services.portal.core.desk.request_context import POLICY, ROOT
 from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
 from services.portal.core.rendering.formatting import Formatter
-from services.reporting.name_order import name_key
+from services.reporting.engine.name_order import name_key
 from thidua.clock import WallClock, format_instant, local_day
 
 if TYPE_CHECKING:

@@ -16,14 +16,14 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.sealed_entries import count_founding_entries
 from services.portal.features.registry.routes import UNITS_PER_PAGE
 from services.reporting.projections.log.timeline import recorded_event_types, timeline_entries
-from services.reporting.projections.registry.members import list_units_ever_in_cluster
 from services.reporting.projections.registry.organisations import read_shared_terminology
-from services.reporting.projections.registry.unit_queries import (
+from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.queries.registry.members import list_units_ever_in_cluster
+from services.reporting.queries.registry.unit_queries import (
     count_units,
     get_name_lookup,
     unit_codes,
 )
-from services.reporting.projections.year.cycles import all_cycles
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts.ballots import ChairElected, VoteCast
 from thidua.contracts.pledges import PledgeSigned
@@ -36,7 +36,7 @@ from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 PATH: Final = "/su-kien"
 MAIN_EVENTS: Final = (ReportSubmittedV3, VoteCast, ChairElected, PledgeSigned)

@@ -17,6 +17,7 @@ from services.portal.core.routing import Feature
 from services.portal.features.log.events_page import events_page, live_events
 from services.portal.features.log.judge_upgrade import judge_upgrade_pages
 from services.portal.features.log.restore_page import restore_pages
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.log.parked import ParkedEntry, parked_entries
 from services.reporting.projections.log.refused import (
     RefusedEvent,
@@ -29,7 +30,6 @@ from services.reporting.projections.log.timeline import (
     find_timeline_entry,
     timeline_entries,
 )
-from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

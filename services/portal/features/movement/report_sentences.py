@@ -10,7 +10,7 @@ from services.portal.core.documents.body import end_with_full_stop, list_with_in
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.projections.registry.body_names import DOTS
+from services.reporting.queries.registry.body_names import DOTS
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block

@@ -12,12 +12,12 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.movement import (
     GoodExample,
     filter_good_practices,
     list_good_practice_examples,
 )
-from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

@@ -11,7 +11,7 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.routing import CYCLE_API, Feature
 from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
-from services.reporting.projections.voting.ballot_queries import list_nominations
+from services.reporting.queries.voting.ballot_queries import list_nominations
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

@@ -15,7 +15,7 @@ from services.portal.core.documents.openings import decision_opening
 from services.portal.core.documents.signatures import authority_signature_blocks
 from services.portal.core.documents.subjects import YEAR
 from services.reporting.projections.officers.officers import list_officer_steps, recognitions_of_day
-from services.reporting.projections.officers.seats import read_seats
+from services.reporting.queries.officers.seats import read_seats
 from thidua.text import display_date
 
 if TYPE_CHECKING:

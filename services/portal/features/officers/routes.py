@@ -11,8 +11,8 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import NotFoundError
 from services.portal.core.routing import CYCLE_API, Feature
-from services.reporting.projections.officers.seats import Officers, officers_by_year, read_officers
-from services.reporting.projections.registry.unit_queries import all_clusters
+from services.reporting.queries.officers.seats import Officers, officers_by_year, read_officers
+from services.reporting.queries.registry.unit_queries import all_clusters
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

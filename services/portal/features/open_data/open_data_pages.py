@@ -9,10 +9,10 @@ from fastapi.responses import HTMLResponse, Response
 
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
-from services.reporting.columns import DESCRIPTION_KEY
+from services.reporting.engine.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
 from services.reporting.projections.log.entries import last_arrival_time
-from services.reporting.projections.log.search_queries import published_rows
+from services.reporting.queries.log.search_queries import published_rows
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
@@ -60,13 +60,13 @@ def open_data_files(site: Site) -> APIRouter:
 
     @routes.get(PATH + "/tu-dien.csv")
     def download_data_dictionary() -> Response:
-        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
+        from services.reporting.queries import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         return _download_response(open_data.data_dictionary({}), spreadsheets.CSV, "tu-dien.csv")
 
     @routes.get(PATH + "/{name}.{kind}")
     def download_table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
-        from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
+        from services.reporting.queries import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         wanted = require_found(_TABLES.get(name), name)
         with site.read_models.open_snapshot() as read:

@@ -33,18 +33,18 @@ from services.portal.core.documents.signatures import (
 from services.portal.core.documents.signers import roles_for_position
 from services.portal.core.documents.subjects import year_subject_if
 from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
-from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
 from services.reporting.projections.pledge.pledges import launches, pledges
 from services.reporting.projections.recording.records import paper_records_at_positions
-from services.reporting.projections.registry.body_names import DOTS
-from services.reporting.projections.year.board import last_valid_day
 from services.reporting.projections.year.cycles import steps
+from services.reporting.queries.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.queries.registry.body_names import DOTS
+from services.reporting.queries.year.board import last_valid_day
 
 if TYPE_CHECKING:
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.pledge.pledge_queries import Pledge
-    from services.reporting.projections.pledge.pledge_queries import Signature as PledgeSignature
+    from services.reporting.queries.pledge.pledge_queries import Pledge
+    from services.reporting.queries.pledge.pledge_queries import Signature as PledgeSignature
 
 
 def build_campaign_plan(data: DocumentData) -> OfficialDocument | None:

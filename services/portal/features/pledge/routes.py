@@ -13,8 +13,8 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.bars import BarValue, build_chart_bars
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.engine.snapshot import ReadSnapshot
+from services.reporting.queries.pledge.pledge_queries import Pledge, find_pledge
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, TypeAlias
 from services.portal.core.documents.blocks import Note
 from services.portal.core.documents.document_data import DocumentData
 from services.reporting.projections.conference.conferences import conferences
-from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.recording.records import paper_records_at_positions
-from services.reporting.projections.reports.report_queries import list_reports
-from services.reporting.projections.scoring.score_queries import (
+from services.reporting.projections.year.cycles import steps
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.reports.report_queries import list_reports
+from services.reporting.queries.scoring.score_queries import (
     find_self_score_sheet,
     list_cross_check_teams,
 )
-from services.reporting.projections.voting.ballot_queries import list_ballots
-from services.reporting.projections.year.cycles import steps
+from services.reporting.queries.voting.ballot_queries import list_ballots
 
 if TYPE_CHECKING:
     from sqlalchemy import Table

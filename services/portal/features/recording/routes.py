@@ -13,9 +13,9 @@ from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.recording.recording_pages import recording_pages
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import Record, read_paper_records
-from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
 from fastapi import Query
 
-from services.reporting.name_order import name_key
+from services.reporting.engine.name_order import name_key
 from thidua.deciding.registry import last_day_as_member, name_on
 from thidua.text import search_form
 

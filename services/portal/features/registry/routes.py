@@ -17,16 +17,21 @@ from services.portal.core.rendering.paging import PageNumber, paginate
 from services.portal.core.routing import Feature
 from services.portal.features.registry.pickers import autocomplete_routes
 from services.portal.features.registry.registry_pages import registry_pages
-from services.reporting.projections.awards.award_queries import read_awards
-from services.reporting.projections.awards.title_holders import current_title_holders
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.log.entries import snapshot_day
-from services.reporting.projections.officers.seats import officers_by_year
 from services.reporting.projections.registry.imported_awards import list_imported_awards
-from services.reporting.projections.registry.members import (
+from services.reporting.projections.registry.year_kinds import cluster_year_kind
+from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
+from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.awards.title_holders import current_title_holders
+from services.reporting.queries.officers.seats import officers_by_year
+from services.reporting.queries.registry.members import (
     list_cluster_members,
     list_members_at_any_time,
 )
-from services.reporting.projections.registry.unit_queries import (
+from services.reporting.queries.registry.unit_queries import (
     Unit,
     all_clusters,
     all_units,
@@ -36,16 +41,11 @@ from services.reporting.projections.registry.unit_queries import (
     unit_codes,
     unit_summaries,
 )
-from services.reporting.projections.registry.year_kinds import cluster_year_kind
-from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
-from services.reporting.projections.voting.outdated import outdated_results
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
-    from services.reporting.projections.awards.award_queries import Award
     from services.reporting.projections.registry.imported_awards import ImportedAward
+    from services.reporting.queries.awards.award_queries import Award
 
 UNITS_PER_PAGE: Final = 100
 

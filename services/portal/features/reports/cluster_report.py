@@ -40,18 +40,18 @@ from services.portal.features.scoring.documents import (
 )
 from services.reporting.projections.conference import conferences
 from services.reporting.projections.inspections import list_inspections
-from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
-from services.reporting.projections.registry.body_names import DOTS
-from services.reporting.projections.reports.report_queries import submitted_reports
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.year.board import read_progress_board
+from services.reporting.queries.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.queries.registry.body_names import DOTS
+from services.reporting.queries.reports.report_queries import submitted_reports
+from services.reporting.queries.year.board import read_progress_board
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.portal.core.documents.blocks import Block, OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.pledge.pledge_queries import Pledge
+    from services.reporting.queries.pledge.pledge_queries import Pledge
 
 
 def build_cluster_report(data: DocumentData) -> OfficialDocument:

@@ -28,11 +28,11 @@ from services.portal.features.reports.figures import (
     PAPER_REPORT_SUMMARY,
     figure_name,
 )
-from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.pledge.target_results import carried_over, declining_units
-from services.reporting.projections.registry.body_names import DOTS
-from services.reporting.projections.reports.report_queries import find_report, submitted_reports
-from services.reporting.seasons import half_year_end
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.pledge.target_results import carried_over, declining_units
+from services.reporting.queries.registry.body_names import DOTS
+from services.reporting.queries.reports.report_queries import find_report, submitted_reports
+from services.reporting.queries.seasons import half_year_end
 from thidua_server.rules.pledge import target_applies
 
 if TYPE_CHECKING:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.core.documents.subjects import YEAR
-from services.reporting.projected_entry import read_batch
+from services.reporting.engine.projected_entry import read_batch
 from services.reporting.projections.log.corrections import earlier_publications
-from services.reporting.projections.pledge.target_results import (
+from services.reporting.queries.pledge.target_results import (
     ReportedValue,
     latest_results,
     reported_values,

@@ -12,8 +12,8 @@ from services.portal.core.documents.blocks import Column, Paragraph, Table
 from services.portal.core.documents.names import slug
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.reports.earlier_results import values_until
-from services.reporting.projections.pledge.pledge_queries import find_pledge
-from services.reporting.projections.pledge.target_results import (
+from services.reporting.queries.pledge.pledge_queries import find_pledge
+from services.reporting.queries.pledge.target_results import (
     ReportedValue,
     carried_over,
     declining_units,
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.blocks import Block
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.projections.pledge.counted_results import CountedResult
-    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
+    from services.reporting.queries.pledge.counted_results import CountedResult
+    from services.reporting.queries.pledge.pledge_queries import PledgeTarget
 
 PAPER_REPORT_SUMMARY: Final = "Báo cáo được gửi bằng văn bản giấy."
 """The text of a recorded report without a file. Otherwise its unit would be asked for the content."""

@@ -11,11 +11,11 @@ from services.portal.core.rendering.fragments import element, join, separated
 from services.portal.core.signing.findings import Question
 from services.portal.core.signing.report_checks import closed_cycles
 from services.reporting.projections.log.entries import timeline
-from services.reporting.projections.reports.replacements import (
+from services.reporting.queries.reports.replacements import (
     doubtful_replacements,
     late_withdrawals,
 )
-from services.reporting.projections.reports.report_queries import find_sent_report
+from services.reporting.queries.reports.report_queries import find_sent_report
 from services.units import queries as units
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.fragments import Fragment
     from services.reporting.projections.log.corrections import Removal
-    from services.reporting.projections.reports.replacements import DoubtfulReplacement
+    from services.reporting.queries.reports.replacements import DoubtfulReplacement
 
 _WRONG_CLOCK: Final = (
     "Cũng có thể đồng hồ của một máy bị sai; hãy đối chiếu nội dung trước khi sửa.",

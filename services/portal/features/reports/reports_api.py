@@ -11,19 +11,19 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import LogLoadingError, require_found
 from services.portal.core.routing import CYCLE_API
-from services.reporting.projections.registry.unit_queries import find_unit
-from services.reporting.projections.reports.replacements import (
+from services.reporting.queries.registry.unit_queries import find_unit
+from services.reporting.queries.reports.replacements import (
     doubtful_replacements,
     late_withdrawals,
 )
-from services.reporting.projections.reports.report_queries import (
+from services.reporting.queries.reports.report_queries import (
     reports_of_all_periods,
 )
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site
-    from services.reporting.rows import Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.rows import Row
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,13 +23,13 @@ from services.portal.features.reports.report_archive import (
     file_stem,
     zip_report_documents,
 )
-from services.reporting.projections.scoring.score_queries import list_uploads_of_file, stored_hashes
 from services.reporting.projections.takedowns import (
     files_taken_down,
     is_file_attached_to_an_event,
     read_entry_takedowns,
 )
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.scoring.score_queries import list_uploads_of_file, stored_hashes
 
 if TYPE_CHECKING:
     from services.portal.core.history_cache import ReadModelProvider

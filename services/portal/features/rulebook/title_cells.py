@@ -10,8 +10,8 @@ from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.features.rulebook.spare_rows import spare_keys
-from services.reporting.projections.registry.body_names import SHORT_BLANK
-from services.reporting.projections.rulebook.issuers import THE_AUTHORITY, find_issuer
+from services.reporting.queries.registry.body_names import SHORT_BLANK
+from services.reporting.queries.rulebook.issuers import THE_AUTHORITY, find_issuer
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import TitleV2
 from thidua.deciding.same_name import is_same_name

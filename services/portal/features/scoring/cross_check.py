@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.core.desk.submissions import current_reports
 from services.portal.core.field_names import dumped_field
 from services.portal.core.forms.form_parsing import row_keys
-from services.reporting.projections.reports.report_queries import submitted_reports
-from services.reporting.projections.scoring.score_queries import find_self_score_sheet
+from services.reporting.queries.reports.report_queries import submitted_reports
+from services.reporting.queries.scoring.score_queries import find_self_score_sheet
 from thidua.contracts.rulebook import parents
 from thidua.contracts.units import CrossCheckRecordedV3, MarkV3
 

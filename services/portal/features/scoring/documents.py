@@ -29,7 +29,7 @@ from services.reporting.projections.scoring.ranking import (
     ranking_history,
     ranking_versions,
 )
-from services.reporting.projections.scoring.score_queries import (
+from services.reporting.queries.scoring.score_queries import (
     find_self_score_sheet,
     has_agreed_scores,
     list_adjustments,
@@ -39,8 +39,8 @@ from services.reporting.projections.scoring.score_queries import (
     read_scoring_version,
     read_unit_scores,
 )
-from services.reporting.projections.scoring.self_scores import read_self_scores
-from services.reporting.projections.scoring.total_parts import parts_beside_reasons
+from services.reporting.queries.scoring.self_scores import read_self_scores
+from services.reporting.queries.scoring.total_parts import parts_beside_reasons
 from thidua.contracts.rulebook import parents
 from thidua.deciding.rule_versions import PARTLY_SCORED_LEAVER_LEFT_OUT_SINCE
 from thidua_server.rules.exemption_text import describe_exemption
@@ -50,9 +50,9 @@ if TYPE_CHECKING:
 
     from services.portal.core.documents.blocks import OfficialDocument
     from services.portal.core.documents.document_data import DocumentData
+    from services.reporting.engine.rows import Row
     from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
-    from services.reporting.projections.scoring.score_queries import Scores
-    from services.reporting.rows import Row
+    from services.reporting.queries.scoring.score_queries import Scores
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV5
 
 _POINT_COLUMNS: Final = {

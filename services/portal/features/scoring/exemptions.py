@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.projections.scoring.ranking_reasons import original_exemptions
-from services.reporting.projections.scoring.score_queries import read_exemptions
+from services.reporting.queries.scoring.score_queries import read_exemptions
 
 if TYPE_CHECKING:
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.scoring.ranking import Ranking
-    from services.reporting.snapshot import ReadSnapshot
     from thidua_server.rules.points import Exemption
 
 

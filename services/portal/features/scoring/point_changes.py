@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 from services.portal.features.scoring.protests import protest_tasks
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import paper_records_at_positions
-from services.reporting.projections.registry.members import read_leaving_days
-from services.reporting.projections.scoring.score_queries import (
+from services.reporting.queries.registry.members import read_leaving_days
+from services.reporting.queries.scoring.score_queries import (
     computed_changes,
     read_reporting,
     read_unit_scores,
@@ -22,9 +22,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from services.portal.core.desk.tasks import Task
-    from services.reporting.projections.scoring.score_queries import ScoredCriterion, Scores
-    from services.reporting.rows import Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.rows import Row
+    from services.reporting.engine.snapshot import ReadSnapshot
+    from services.reporting.queries.scoring.score_queries import ScoredCriterion, Scores
     from thidua.contracts.rulebook import ScoringTableV5
 
 _GROUNDS_BEFORE_PROTESTS: Final = frozenset({"cross-check", "agreed", "correction", "review"})

@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.portal.core.field_names import dumped_event_field
-from services.reporting.projections.scoring.score_queries import ScoredCriterion, read_unit_scores
+from services.reporting.queries.scoring.score_queries import ScoredCriterion, read_unit_scores
 from thidua.contracts.base import format_points
 from thidua.contracts.scoring import AdjustmentProtested
 from thidua.contracts.units import ScoreProtestedV3
@@ -15,8 +15,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from services.portal.core.desk.tasks import Task
-    from services.reporting.projections.scoring.score_queries import Scores
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
+    from services.reporting.queries.scoring.score_queries import Scores
     from thidua.contracts.units import RulebookAdoptedV5
 
 

@@ -17,27 +17,27 @@ from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, require
 from services.portal.core.signing.exemption_checks import exemption_sentence
 from services.portal.features.scoring.exemptions import exemptions_of_ranking
 from services.portal.features.scoring.ranking_chart import ranking_chart
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.log.timeline import recorded_facts
 from services.reporting.projections.nominations import list_eligibility_results
-from services.reporting.projections.recording.record_summary import record_summary
-from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.scoring.ranking import (
     Ranking,
     find_ranking,
     ranking_versions,
     rulebook_of_ranking,
 )
-from services.reporting.projections.scoring.score_queries import (
+from services.reporting.queries.recording.record_summary import record_summary
+from services.reporting.queries.registry.unit_queries import find_unit
+from services.reporting.queries.scoring.score_queries import (
     Scores,
     has_agreed_scores,
     read_unit_scores,
     score_positions,
 )
-from services.reporting.projections.scoring.self_scores import read_self_scores
-from services.reporting.projections.scoring.total_parts import parts_beside_reasons
-from services.reporting.projections.voting.eligibility_at_vote import eligibility_at_the_vote
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.queries.scoring.self_scores import read_self_scores
+from services.reporting.queries.scoring.total_parts import parts_beside_reasons
+from services.reporting.queries.voting.eligibility_at_vote import eligibility_at_the_vote
 from thidua.contracts import wire_names
 from thidua.contracts.base import next_year
 from thidua.contracts.subject import parse_subject

@@ -14,17 +14,17 @@ from fastapi.responses import HTMLResponse
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, available_documents
 from services.portal.features.help.guide_files import find_sections
-from services.reporting.projections.log.search_queries import (
+from services.reporting.engine.search_tokens import contains_phrase, parse_query, tokenise
+from services.reporting.projections.registry.units import clusters
+from services.reporting.projections.registry.year_kinds import cluster_year_kind
+from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.queries.log.search_queries import (
     find_clusters,
     find_entries,
     find_units,
     has_search_index,
 )
-from services.reporting.projections.registry.members import list_clusters_of_unit
-from services.reporting.projections.registry.units import clusters
-from services.reporting.projections.registry.year_kinds import cluster_year_kind
-from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.search_tokens import contains_phrase, parse_query, tokenise
+from services.reporting.queries.registry.members import list_clusters_of_unit
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
@@ -35,10 +35,10 @@ if TYPE_CHECKING:
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.routing import Site
     from services.portal.features.documents.catalogue import DocumentKind
-    from services.reporting.projections.log.search_queries import FoundEntries
-    from services.reporting.rows import Row
-    from services.reporting.search_tokens import SearchQuery
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.rows import Row
+    from services.reporting.engine.search_tokens import SearchQuery
+    from services.reporting.engine.snapshot import ReadSnapshot
+    from services.reporting.queries.log.search_queries import FoundEntries
 
 PATH: Final = "/tim"
 MAX_QUERY_LENGTH: Final = 200

@@ -11,7 +11,7 @@ from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.forms.form_parsing import FieldError, to_form_input
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.nominations import list_eligibility_results
-from services.reporting.projections.voting.ballot_queries import list_nominations
+from services.reporting.queries.voting.ballot_queries import list_nominations
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.credentials import draw_base58
@@ -22,8 +22,8 @@ if TYPE_CHECKING:
     from services.portal.core.desk.request_context import DeskRequest
     from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.form_parsing import FormInput
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.conference.conferences import Conference
-    from services.reporting.snapshot import ReadSnapshot
 
 ELECTION_DRAFTED: Final = s.ElectionDrafted.word()
 _UUID_LENGTH: Final = 14

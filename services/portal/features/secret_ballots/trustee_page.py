@@ -12,7 +12,7 @@ from services.portal.core.desk.request_context import ROOT, DeskPages
 from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
-from services.reporting.projections.secret_ballots.secret_queries import (
+from services.reporting.queries.secret_ballots.secret_queries import (
     find_secret_election,
     list_key_generation_messages,
 )
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.renderer import Renderer
-    from services.reporting.projections.secret_ballots.secret_queries import (
+    from services.reporting.queries.secret_ballots.secret_queries import (
         SecretElection,
         TrusteeShare,
     )

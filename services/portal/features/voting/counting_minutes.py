@@ -19,27 +19,27 @@ from services.reporting.projections.conference.attendance import (
     conference_at_ballot,
 )
 from services.reporting.projections.conference.conferences import Conference, list_conferences
-from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
-from services.reporting.projections.secret_ballots.secret_queries import (
+from services.reporting.queries.registry.unit_queries import get_name_lookup
+from services.reporting.queries.secret_ballots.secret_queries import (
     CheckedTrackers,
     count_voter_confirmed_votes,
     find_secret_election,
     list_key_generation_messages,
     list_vote_trackers,
 )
-from services.reporting.projections.voting.ballot_queries import (
+from services.reporting.queries.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
 )
-from services.reporting.projections.voting.slips import SlipCount, count_registered, count_slips
+from services.reporting.queries.voting.slips import SlipCount, count_registered, count_slips
 from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:
     from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.documents.document_data import DocumentData
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)

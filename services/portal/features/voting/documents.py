@@ -35,10 +35,10 @@ from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     remark_on_blank_votes,
 )
-from services.reporting.projections.secret_ballots.secret_queries import registered_units
-from services.reporting.projections.secret_ballots.share_keepers import share_keepers
-from services.reporting.projections.voting.ballot_queries import ballot_summaries
-from services.reporting.projections.voting.conclusion import describe_ballot_outcome
+from services.reporting.queries.secret_ballots.secret_queries import registered_units
+from services.reporting.queries.secret_ballots.share_keepers import share_keepers
+from services.reporting.queries.voting.ballot_queries import ballot_summaries
+from services.reporting.queries.voting.conclusion import describe_ballot_outcome
 from thidua.clock import parse_instant
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ if TYPE_CHECKING:
         WrittenOpinion,
     )
     from services.reporting.projections.conference.conferences import Conference
-    from services.reporting.projections.voting.slips import SlipCount
+    from services.reporting.queries.voting.slips import SlipCount
 
 _TEXT_WIDTH_MM: Final = 160
 """The text width between the margins, in millimetres."""

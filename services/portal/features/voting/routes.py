@@ -20,25 +20,25 @@ from services.portal.features.voting.counting_minutes import (
     build_counting_minutes,
     is_list_ballot,
 )
-from services.reporting.filed_papers import outdated_results_and_papers
-from services.reporting.outdated_marks import OutdatedResult
+from services.reporting.engine.outdated_marks import OutdatedResult
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.projections.conference.conferences import list_conferences
-from services.reporting.projections.secret_ballots.secret_queries import upcoming_elections
-from services.reporting.projections.secret_ballots.tracker_search import (
+from services.reporting.queries.filed_papers import outdated_results_and_papers
+from services.reporting.queries.secret_ballots.secret_queries import upcoming_elections
+from services.reporting.queries.secret_ballots.tracker_search import (
     MIN_PREFIX_LENGTH,
     find_tracker,
     parse_tracker_prefix,
 )
-from services.reporting.projections.voting.ballot_queries import (
+from services.reporting.queries.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
     list_ballots,
     list_nominations,
 )
-from services.reporting.projections.voting.slips import count_slips
-from services.reporting.snapshot import ReadSnapshot
+from services.reporting.queries.voting.slips import count_slips
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

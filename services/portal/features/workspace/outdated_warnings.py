@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
 from services.portal.core.signing.findings import Information, Question
-from services.reporting.outdated_marks import FiledPaper
-from services.reporting.projected_entry import planned_entry
+from services.reporting.engine.outdated_marks import FiledPaper
+from services.reporting.engine.projected_entry import planned_entry
 from services.units import queries as units
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s

@@ -21,7 +21,7 @@ from services.portal.features.reports.replacement_notices import replacement_que
 from services.portal.features.workspace.planned_items import PlannedItem, planned_items
 from services.portal.features.workspace.typing_errors import FILED_RIGHT_KEY, is_ticked
 from services.portal.features.year.unfinished_work import closing_questions
-from services.reporting.filed_papers import list_filed_papers
+from services.reporting.queries.filed_papers import list_filed_papers
 
 if TYPE_CHECKING:
     from fastapi import Response

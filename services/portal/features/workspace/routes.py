@@ -50,7 +50,7 @@ from services.portal.features.workspace.outdated_warnings import (
 from services.portal.features.workspace.review import events_to_sign, render_review, short_review
 from services.portal.features.workspace.tab_downloads import TabDownload
 from services.portal.features.workspace.typing_errors import is_ticked, plan_typing_error
-from services.reporting.filed_papers import outdated_results_and_papers
+from services.reporting.queries.filed_papers import outdated_results_and_papers
 from thidua.clock import WallClock, local_day
 
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ if TYPE_CHECKING:
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.rendering.renderer import Renderer
     from services.portal.core.routing import Site
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 TABS: Final = (
     rules.TAB,

@@ -12,7 +12,7 @@ from services.portal.core.rendering.fragments import LINE_BREAK, figure, join, s
 
 if TYPE_CHECKING:
     from services.portal.core.workspace.cells import Cell, Row, Table
-    from services.reporting import spreadsheets
+    from services.reporting.queries import spreadsheets
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,7 +9,7 @@ from services.portal.core.rendering.fragments import element, join, separated
 if TYPE_CHECKING:
     from services.portal.core.rendering.formatting import Formatter
     from services.portal.core.rendering.fragments import Fragment, Part
-    from services.reporting.progress import Board, PendingStep
+    from services.reporting.queries.progress import Board, PendingStep
 
 
 def outstanding_steps(s: Formatter, board: Board) -> Fragment:

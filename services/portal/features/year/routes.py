@@ -18,35 +18,35 @@ from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
 from services.portal.features.dossiers.routes import missing_documents_by_unit
 from services.portal.features.scoring.point_changes import reasons_of_former_member
 from services.portal.features.year.pending_sentences import late_reports, outstanding_steps
-from services.reporting.progress import Board
-from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.dossier_queries import list_dossiers
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.projections.movement import list_good_practice_examples
-from services.reporting.projections.officers.seats import read_officers
-from services.reporting.projections.pledge.pledge_queries import find_campaign_launch
-from services.reporting.projections.registry.members import read_leaving_days
-from services.reporting.projections.registry.unit_queries import find_unit
 from services.reporting.projections.reports.period_reports import list_period_reports
-from services.reporting.projections.reports.report_queries import list_reports, submitted_reports
 from services.reporting.projections.rulebook.rules import find_rulebook
 from services.reporting.projections.scoring.ranking import find_ranking
-from services.reporting.projections.scoring.score_queries import (
+from services.reporting.projections.year.cycles import Cycle, all_cycles, find_cycle
+from services.reporting.queries.awards.award_queries import read_awards
+from services.reporting.queries.dossier_queries import list_dossiers
+from services.reporting.queries.officers.seats import read_officers
+from services.reporting.queries.pledge.pledge_queries import find_campaign_launch
+from services.reporting.queries.progress import Board
+from services.reporting.queries.registry.members import read_leaving_days
+from services.reporting.queries.registry.unit_queries import find_unit
+from services.reporting.queries.reports.report_queries import list_reports, submitted_reports
+from services.reporting.queries.scoring.score_queries import (
     list_evidence_files,
     read_unit_scores,
 )
-from services.reporting.projections.scoring.total_parts import parts_beside_reasons
-from services.reporting.projections.voting.ballot_queries import list_ballots
-from services.reporting.projections.year.board import read_progress_board
-from services.reporting.projections.year.cycles import Cycle, all_cycles, find_cycle
-from services.reporting.projections.year.milestones import Milestone, list_milestones
-from services.reporting.snapshot import ReadSnapshot
-from services.reporting.stages import read_stages
-from services.reporting.unused_steps import is_unsent_report, unused_steps
+from services.reporting.queries.scoring.total_parts import parts_beside_reasons
+from services.reporting.queries.stages import read_stages
+from services.reporting.queries.unused_steps import is_unsent_report, unused_steps
+from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.queries.year.board import read_progress_board
+from services.reporting.queries.year.milestones import Milestone, list_milestones
 
 if TYPE_CHECKING:
     from services.portal.core.routing import Site

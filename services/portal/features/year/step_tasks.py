@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.portal.core.desk.tasks import Task
-    from services.reporting.progress import BoardRow, Cell
+    from services.reporting.queries.progress import BoardRow, Cell
 
 _EVENT_BY_STEP: Final = {
     "registration": (u.ParticipationRegistered.word(), None),

@@ -9,10 +9,10 @@ from services.portal.core.desk.tasks import available_tasks, publisher_source_ur
 from services.portal.core.rendering.fragments import element, join
 from services.portal.core.signing.findings import Question
 from services.portal.features.year.step_tasks import STEP_EVENTS, STEP_OF_EVENT, task_for_step
-from services.reporting.progress import OUTSTANDING
-from services.reporting.projections.year.board import read_progress_board
-from services.reporting.projections.year.milestones import list_milestones
-from services.reporting.unused_steps import unused_steps
+from services.reporting.queries.progress import OUTSTANDING
+from services.reporting.queries.unused_steps import unused_steps
+from services.reporting.queries.year.board import read_progress_board
+from services.reporting.queries.year.milestones import list_milestones
 from thidua.contracts.subject import parse_subject
 from thidua.contracts.units import CycleClosed
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     boolean_column,
     code_column,
     date_column,
@@ -16,14 +16,14 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projected_entry import format_log_time
-from services.reporting.projection import Projection
+from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.voting.ballots import ballots
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
 
 proposals = define_table(
     "proposals",

@@ -12,7 +12,7 @@ from itertools import pairwise
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     boolean_column,
     code_column,
     define_table,
@@ -22,7 +22,7 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.officers.leadership import presiding
 from services.reporting.projections.voting.ballots import ballots
@@ -32,10 +32,10 @@ from thidua.contracts import ballots as b
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.conference.conferences import Conference
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
 
 attendance_lists = define_table(
     "attendance_lists",

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final, Literal
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     date_column,
     define_table,
@@ -17,8 +17,8 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projected_entry import format_log_time
-from services.reporting.projection import Projection
+from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.conference.attendance import presider_before_late_takeover
 from services.reporting.projections.conference.conference_records import proceedings
 from services.reporting.projections.officers.leadership import presiding_units
@@ -29,9 +29,9 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 conferences = define_table(

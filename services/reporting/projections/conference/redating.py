@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.awards.awards import proposals
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.officers.officers import officer_steps
@@ -16,8 +16,8 @@ from thidua.contracts import ballots as b
 if TYPE_CHECKING:
     from sqlalchemy import Table
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
 
 REDATING = Projection("redating", "Ngày hội nghị đã sửa", "Corrected dates of conferences", 1)
 """This projection has no tables of its own."""

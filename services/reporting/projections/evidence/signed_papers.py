@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     digest_column,
@@ -14,15 +14,15 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
+    from services.reporting.engine.snapshot import ReadSnapshot
     from services.reporting.projections.log.timeline import TimelineEntry
-    from services.reporting.rows import BufferedRows
-    from services.reporting.snapshot import ReadSnapshot
 
 signed_papers = define_table(
     "signed_papers",

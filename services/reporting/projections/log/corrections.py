@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from sqlalchemy import Index, func, or_, select
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     boolean_column,
     code_column,
     define_table,
@@ -23,7 +23,7 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.reports.sent_reports import sent_reports
 from thidua.contracts.ballots import VoteCorrected
@@ -35,9 +35,9 @@ from thidua.contracts.withdrawal import Withdrawal
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 Action = Literal["published", "corrected", "withdrawn"]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     event_hash_column,
@@ -19,7 +19,7 @@ from services.reporting.columns import (
 from thidua.clock import local_day, parse_instant
 
 if TYPE_CHECKING:
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 timeline = define_table(
     "timeline",

@@ -9,25 +9,25 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, get_args
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     mark_log_order_dependent,
     position_column,
     text_column,
 )
-from services.reporting.free_text import free_texts
-from services.reporting.full_text import FULL_TEXT
-from services.reporting.projection import Projection
-from services.reporting.search_tokens import event_type_token, indexed_words, title_token
+from services.reporting.engine.free_text import free_texts
+from services.reporting.engine.full_text import FULL_TEXT
+from services.reporting.engine.projection import Projection
+from services.reporting.engine.search_tokens import event_type_token, indexed_words, title_token
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as sb
 from thidua.contracts import units as u
 from thidua.contracts.subject import parse_subject
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
     from thidua.contracts import EventData
 
 _WORDS: Final = ("các từ để tìm kiếm, không dấu", "searchable words, without diacritics")

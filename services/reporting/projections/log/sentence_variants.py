@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline_sentences import Variant
-from services.reporting.projections.officers.seats import read_seats
-from services.reporting.projections.registry.body_names import SHORT_BLANK
-from services.reporting.projections.rulebook.issuers import awarding_bodies_by_title
-from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.ballots import ballots
-from services.reporting.projections.voting.slips import count_slips
-from services.reporting.projections.voting.void_reasons import translate_void_reason
+from services.reporting.queries.officers.seats import read_seats
+from services.reporting.queries.registry.body_names import SHORT_BLANK
+from services.reporting.queries.rulebook.issuers import awarding_bodies_by_title
+from services.reporting.queries.voting.ballot_queries import list_ballots
+from services.reporting.queries.voting.slips import count_slips
+from services.reporting.queries.voting.void_reasons import translate_void_reason
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
@@ -26,8 +26,8 @@ from thidua.words.events import EVENTS
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from services.reporting.rows import Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.rows import Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
     _Found = Iterator[tuple[Row, Variant]]

@@ -20,8 +20,8 @@ from sqlalchemy import (
     values,
 )
 
-from services.reporting.projected_entry import format_log_time
-from services.reporting.projection import Projection
+from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.keys.keys import keys
 from services.reporting.projections.log.corrections import Replacement, replacements_at_positions
 from services.reporting.projections.log.entries import timeline
@@ -40,13 +40,13 @@ from services.reporting.projections.registry.organisations import (
     read_cluster_terminology,
     read_shared_terminology,
 )
-from services.reporting.projections.registry.unit_queries import UnitNameLookup, get_name_lookup
 from services.reporting.projections.registry.year_kinds import YEAR_FIELDS, event_year_kinds
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import title_names
 from services.reporting.projections.secret_ballots.secret_ballots import elections
-from services.reporting.projections.voting.ballot_queries import ballot_names
 from services.reporting.projections.voting.ballots import ballots
+from services.reporting.queries.registry.unit_queries import UnitNameLookup, get_name_lookup
+from services.reporting.queries.voting.ballot_queries import ballot_names
 from thidua.clock import format_instant, local_day, parse_instant
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import format_points
@@ -56,9 +56,9 @@ from thidua.words.events import EVENTS
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.words.terms import Terms
     from thidua.words.years import YearKind

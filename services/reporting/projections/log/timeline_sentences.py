@@ -23,8 +23,8 @@ from thidua.words.years import joint_name
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from services.reporting.projections.registry.unit_queries import UnitNameLookup
-    from services.reporting.rows import Row
+    from services.reporting.engine.rows import Row
+    from services.reporting.queries.registry.unit_queries import UnitNameLookup
     from thidua.language import Bilingual
     from thidua.words.terms import Terms
 

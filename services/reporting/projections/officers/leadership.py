@@ -10,14 +10,14 @@ from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     integer_column,
     position_column,
     text_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.officers.officers import (
     list_officer_steps,
@@ -25,12 +25,12 @@ from services.reporting.projections.officers.officers import (
     read_officers_as_cycle_state,
     undone_namings,
 )
-from services.reporting.projections.registry.members import read_registry
 from services.reporting.projections.registry.units import memberships, units
 from services.reporting.projections.rulebook.cluster_rules import extensions
 from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.year.cycles import cycles as cycle_rows
 from services.reporting.projections.year.cycles import find_cycle
+from services.reporting.queries.registry.members import read_registry
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -41,9 +41,9 @@ from thidua.deciding.registry import Frame, Registry
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 presiding = define_table(
     "presiding",

@@ -8,7 +8,7 @@ from services.reporting.projections.pledge.pledges import drafts
 from thidua.contracts.pass_fail import is_pass_fail_limit
 
 if TYPE_CHECKING:
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 
 def target_names(read: ReadSnapshot, cycle: str) -> dict[str, str]:

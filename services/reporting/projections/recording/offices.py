@@ -6,18 +6,23 @@ from functools import partial
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.reporting.columns import code_column, define_table, position_column, text_column
-from services.reporting.projection import Projection
-from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.engine.columns import (
+    code_column,
+    define_table,
+    position_column,
+    text_column,
+)
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.registry.units import unit_names
+from services.reporting.queries.registry.unit_queries import get_name_lookup
 from thidua.contracts import units as u
 from thidua.deciding.key_offices import KEY_OFFICE_EVENTS, key_office_changes, match_office
 from thidua.deciding.same_name import is_same_name, name_identity
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 recording_offices = define_table(

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Final, Literal
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     boolean_column,
     code_column,
     date_column,
@@ -17,7 +17,7 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.recording.offices import credited_office, is_office_among
@@ -31,9 +31,9 @@ from thidua_server.rules.recording import is_event_about_unit, is_file_hash, uni
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 State = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]

@@ -12,8 +12,13 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
 
-from services.reporting.columns import code_column, define_table, json_column, position_column
-from services.reporting.projection import Projection
+from services.reporting.engine.columns import (
+    code_column,
+    define_table,
+    json_column,
+    position_column,
+)
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.registry.units import memberships
 from thidua.contracts import ballots as b
@@ -23,9 +28,9 @@ from thidua.contracts import wire_names
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 name_versions = define_table(
     "name_versions",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     date_column,
     define_table,
@@ -12,12 +12,12 @@ from services.reporting.columns import (
     position_column,
     text_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.registry.year_kinds import YearReading, imported_award_year
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 imported_awards = define_table(
     "imported_awards",

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.reporting.columns import code_column, define_table, position_column, text_column
-from services.reporting.projection import Projection
+from services.reporting.engine.columns import (
+    code_column,
+    define_table,
+    position_column,
+    text_column,
+)
+from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
 from thidua.contracts.remedies import identifying_fields
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 letterheads = define_table(

@@ -5,23 +5,23 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     integer_column,
     position_column,
     text_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.registry.units import clusters
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.words.terms import CLUSTER, by_name
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.words.terms import Terms
 
 organisations = define_table(

@@ -18,7 +18,7 @@ from thidua.words.years import CALENDAR, SCHOOL, YEAR_KINDS, YearKind
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 YEAR_FIELDS: Final = frozenset({"year", "for_year", "first", "until"})
 """The names under which events hold the number of a year. Some events have a date of the same name."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     integer_column,
@@ -12,13 +12,13 @@ from services.reporting.columns import (
     position_column,
     text_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 requirements = define_table(
     "requirements",

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, cast
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     decimal_column,
     define_table,
@@ -17,7 +17,7 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.recording.records import open_disputes
 from services.reporting.projections.rulebook.rules import (
@@ -35,9 +35,9 @@ from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 rankings = define_table(

@@ -6,8 +6,8 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.batch_snapshot import BatchSnapshot
-from services.reporting.columns import (
+from services.reporting.engine.batch_snapshot import BatchSnapshot
+from services.reporting.engine.columns import (
     code_column,
     date_column,
     decimal_column,
@@ -17,21 +17,21 @@ from services.reporting.columns import (
     position_column,
     text_column,
 )
-from services.reporting.projection import Projection
-from services.reporting.projections.scoring.score_queries import (
+from services.reporting.engine.projection import Projection
+from services.reporting.projections.scoring.scores import adjustments, deductions
+from services.reporting.queries.scoring.score_queries import (
     computed_changes,
     findings_in_force,
     read_exemptions,
 )
-from services.reporting.projections.scoring.scores import adjustments, deductions
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua_server.rules.points import Exemption
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 ranking_reasons = define_table(
     "ranking_reasons",

@@ -14,8 +14,8 @@ from thidua.deciding.rule_versions import CORRECTION_KEEPS_PLACE_SINCE
 from thidua_server.rules.points import Score
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
 
 
 def put_points_change(

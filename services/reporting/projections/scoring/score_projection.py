@@ -6,8 +6,8 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projected_entry import format_log_time
-from services.reporting.projection import Projection
+from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.reports.reports import (
     on_report_restored,
     on_report_submitted,
@@ -42,8 +42,8 @@ from thidua_server.rules.points import sum_for_unit
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
     from thidua.contracts.rulebook import ScoringTableV4
 
 SCORES = Projection(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     date_column,
     decimal_column,

@@ -9,7 +9,7 @@ from __future__ import annotations
 from itertools import count
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     boolean_column,
     code_column,
     define_table,
@@ -22,15 +22,15 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projected_entry import format_log_time
-from services.reporting.projection import Projection
+from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projection import Projection
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.voting.rounds import places
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
 
 elections = define_table(
     "elections",

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, get_args
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     integer_column,
@@ -15,8 +15,8 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.outdated_marks import Cause, Kind, OutdatedResult
-from services.reporting.projection import Projection
+from services.reporting.engine.outdated_marks import Cause, Kind, OutdatedResult
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.awards.awards import (
     awards,
     proposals,
@@ -24,7 +24,6 @@ from services.reporting.projections.awards.awards import (
 )
 from services.reporting.projections.nominations import eligibilities
 from services.reporting.projections.pledge.pledges import pledges
-from services.reporting.projections.registry.members import list_year_members
 from services.reporting.projections.rulebook.cluster_rules import group_regulations
 from services.reporting.projections.rulebook.rules import cycle_regulation, quotas, regulations
 from services.reporting.projections.scoring.ranking import rankings, standings
@@ -35,15 +34,16 @@ from services.reporting.projections.voting.rechecks import (
     rechecks,
 )
 from services.reporting.projections.voting.ties import ties
+from services.reporting.queries.registry.members import list_year_members
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows, Row
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows, Row
+    from services.reporting.engine.snapshot import ReadSnapshot
 
 annulments = define_table(
     "annulments",
@@ -113,7 +113,7 @@ def has_annulled_result_since(read: ReadSnapshot, cycle: str, position: int) -> 
 
 def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
     """
-    Return a year's outdated results in log order, without the filed papers of :mod:`services.reporting.filed_papers`.
+    Return a year's outdated results in log order, without the filed papers of :mod:`services.reporting.queries.filed_papers`.
 
     A result is current again when its cause is undone, or when it is annulled and decided again. Correcting
     a result's details does not confirm it.

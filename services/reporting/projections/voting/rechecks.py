@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     define_table,
     digest_column,
     integer_column,
     position_column,
 )
-from services.reporting.projection import Projection
+from services.reporting.engine.projection import Projection
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
 
 _KIND = ("loại kết quả", "kind of result")
 _NAME = ("cuộc bỏ phiếu, danh hiệu hoặc hội nghị", "ballot, title or conference")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, cast
 
-from services.reporting.columns import (
+from services.reporting.engine.columns import (
     code_column,
     date_column,
     define_table,
@@ -16,8 +16,8 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projected_entry import format_log_time
-from services.reporting.projection import Projection
+from services.reporting.engine.projected_entry import format_log_time
+from services.reporting.engine.projection import Projection
 from services.reporting.projections.officers.officers import officer_steps
 from services.reporting.projections.pledge.pledges import is_continued, pledges
 from services.reporting.projections.registry.cluster_order import sort_by_cluster
@@ -31,9 +31,9 @@ from thidua.contracts.scoring import ScoresAgreed
 from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.rows import BufferedRows
+    from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 cycles = define_table(

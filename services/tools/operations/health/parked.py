@@ -41,9 +41,9 @@ def read_parked_entries() -> list[dict[str, Any]]:
     """Query the database that the environment names."""
     from sqlalchemy.exc import SQLAlchemyError  # noqa: PLC0415 - slow imports that the status does not need
 
-    from services.reporting.database import open_engine  # noqa: PLC0415 - as above
+    from services.reporting.engine.database import open_engine  # noqa: PLC0415 - as above
+    from services.reporting.engine.snapshot import read_snapshot  # noqa: PLC0415 - as above
     from services.reporting.projections.log.parked import parked_entries  # noqa: PLC0415 - as above
-    from services.reporting.snapshot import read_snapshot  # noqa: PLC0415 - as above
 
     engine = open_engine(_DatabaseSettings.from_environment().database_url.get_secret_value())
     try:

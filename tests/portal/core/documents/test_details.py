@@ -6,7 +6,7 @@ from services.portal.core.documents.amounts import amount_in_words
 from services.portal.core.documents.blocks import PERSON
 from services.portal.core.documents.details import MAX_LENGTH, Details
 from services.portal.core.rendering.errors import InvalidDetailError
-from services.reporting.projections.registry.body_names import DOTS
+from services.reporting.queries.registry.body_names import DOTS
 
 
 def test_a_shared_detail_fills_every_document_and_an_own_one_only_its_document():

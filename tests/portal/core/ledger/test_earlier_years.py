@@ -5,7 +5,7 @@ import pytest
 from services.archive.store import SealedLog
 from services.portal.core.ledger import earlier_years, ledger
 from services.portal.core.ledger.ledger import LiveLedger
-from services.reporting.database import create_bookkeeping_tables
+from services.reporting.engine.database import create_bookkeeping_tables
 from tests.reporting.archives import archive_in
 from tests.support.empty_read_models import start_projector
 from tests.support.paths import SEED

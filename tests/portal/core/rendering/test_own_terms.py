@@ -7,7 +7,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.scenarios.demo import resolve_scenario_path
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on

@@ -17,7 +17,7 @@ from markupsafe import Markup
 from services.portal.core.rendering.elements import Elements
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.core.rendering.page_tables import Column, PageTable
-from services.reporting.columns import DESCRIPTION_KEY, METADATA
+from services.reporting.engine.columns import DESCRIPTION_KEY, METADATA
 from tests.portal.features.workspace.office import CYCLE as OFFICE_CYCLE
 from tests.portal.features.workspace.office import RANKED, SET_UP, day, new_cluster, scoring_table
 from tests.portal.support.sites import site_on

@@ -8,7 +8,7 @@ from html import unescape
 import pytest
 
 from services.portal.features.audit import entry_way
-from services.reporting.withholding import WITHHELD
+from services.reporting.engine.withholding import WITHHELD
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import OpenDesk, seed_lines, stopped_before
 from tests.portal.support.sites import followed, seal, site_on

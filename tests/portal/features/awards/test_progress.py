@@ -8,9 +8,9 @@ import pytest
 
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
-from services.reporting.authority_work import count_pending_authority_tasks
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.snapshot import read_snapshot
+from services.reporting.queries.authority_work import count_pending_authority_tasks
 from tests.notifications.service import Service
 from tests.portal.features.documents.changed_year import (
     CYCLE,

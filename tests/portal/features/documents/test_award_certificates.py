@@ -9,7 +9,7 @@ from docx import Document
 
 from services.portal.core.documents.blocks import PERSON
 from services.portal.core.documents.provenance import SANDBOX_MARK
-from services.reporting.projections.registry.body_names import DOTS
+from services.reporting.queries.registry.body_names import DOTS
 from tests.portal.support.amended_awards import amended_awards
 from tests.portal.support.html import Page
 from tests.portal.support.sites import followed, site_on

@@ -17,7 +17,7 @@ from services.portal.core import desk
 from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.documents.provenance import Provenance
 from services.portal.features.documents.dossier import Dossier, build_dossier
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.snapshot import read_snapshot
 from services.tools.auditing import dossiers
 from services.tools.auditing.dossiers import DossierIncompleteError, EvidenceFolder
 from tests.portal.support.html import Page

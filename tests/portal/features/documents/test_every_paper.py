@@ -13,8 +13,8 @@ from services.portal.core.documents.blocks import Table
 from services.portal.features.documents.catalogue import (
     DOCUMENT_KINDS,
 )
-from services.reporting.database import open_engine
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.database import open_engine
+from services.reporting.engine.snapshot import read_snapshot
 from services.tools.scenarios.demo import resolve_scenario_path
 from services.tools.scenarios.format import read_scenario
 from tests.portal.features.documents.filled_papers import (

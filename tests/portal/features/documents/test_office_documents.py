@@ -12,7 +12,7 @@ from datetime import date
 
 import pytest
 
-from services.reporting.projections.registry.body_names import issuing_body
+from services.reporting.queries.registry.body_names import issuing_body
 from tests.portal.features.documents.office_year import RULES, VOTED, document, publish
 from tests.portal.features.honours.example import Clerk, to_xlsx
 from tests.portal.features.workspace.office import (

@@ -3,10 +3,10 @@
 import pytest
 
 from services.portal.core.documents.legal_bases import decision_number
-from services.reporting.authority_work import count_pending_authority_tasks
-from services.reporting.projections.awards.award_queries import read_awards
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.snapshot import read_snapshot
+from services.reporting.queries.authority_work import count_pending_authority_tasks
+from services.reporting.queries.awards.award_queries import read_awards
 from tests.portal.features.documents.changed_year import (
     CYCLE,
     PAPERS,

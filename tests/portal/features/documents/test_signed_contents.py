@@ -13,9 +13,9 @@ from services.portal.core.documents.details import TICK, Details
 from services.portal.core.documents.provenance import Provenance
 from services.portal.core.documents.word import to_word
 from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
-from services.reporting.as_of import read_models_as_of
-from services.reporting.projections.registry.body_names import signer_title_for_organisation
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.projector.as_of import read_models_as_of
+from services.reporting.queries.registry.body_names import signer_title_for_organisation
 from tests.ballots.commendation_events import DECIDED, RESCUE
 from tests.portal.support.word_files import read_word
 from tests.reporting import year
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.reporting.snapshot import ReadSnapshot
+    from services.reporting.engine.snapshot import ReadSnapshot
     from tests.portal.support.word_files import WordFile
 
 pytestmark = pytest.mark.slow

@@ -11,8 +11,8 @@ from services.portal.features.documents.catalogue import (
     available_documents,
     build_document,
 )
-from services.reporting.projections.registry.body_names import DOTS
-from services.reporting.snapshot import read_snapshot
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.queries.registry.body_names import DOTS
 from tests.portal.support.sites import followed
 from tests.reporting.entries import CYCLE
 from tests.reporting.year import year_2020

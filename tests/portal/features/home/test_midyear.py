@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import pytest
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from services.tools.scenarios.format import read_scenario
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in

@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from services.reporting.authority_work import count_pending_authority_tasks
+from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.year.cycles import all_cycles
-from services.reporting.snapshot import read_snapshot
+from services.reporting.queries.authority_work import count_pending_authority_tasks
 from tests.portal.features.hand_over.elected import after_conference
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, text_of
 from tests.support.clock import LAST_YEAR

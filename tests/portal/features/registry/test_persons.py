@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.database import open_engine
-from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.rebuild import rebuild
+from services.reporting.engine.database import open_engine
+from services.reporting.projector.fingerprint import compute_fingerprints
+from services.reporting.projector.rebuild import rebuild
 from services.tools.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row
 from tests.portal.support.sites import site_on

@@ -4,7 +4,7 @@ import re
 
 import httpx
 
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 from tests.reporting.story_models import log_of

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.reporting.projections.secret_ballots.tracker_search import MIN_PREFIX_LENGTH
+from services.reporting.queries.secret_ballots.tracker_search import MIN_PREFIX_LENGTH
 from services.reporting.settings import ArchiveReaderSettings
 from tests.ballots.secret_ballots.phieu_kin import NAME, VOTED, is_open
 from tests.ballots.year_2020 import UNITS, accept

@@ -9,9 +9,9 @@ from html import unescape
 
 import pytest
 
-from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.engine.withholding import WITHHELD
 from services.reporting.projections import ALL
-from services.reporting.withholding import WITHHELD
+from services.reporting.projector.fingerprint import compute_fingerprints
 from tests.portal.features.takedowns.withheld_year import (
     MARKER,
     REASON,

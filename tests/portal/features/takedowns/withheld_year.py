@@ -5,7 +5,7 @@ from functools import cache
 
 from pydantic import BaseModel
 
-from services.reporting.free_text import text_fields
+from services.reporting.engine.free_text import text_fields
 from tests.reporting.entries import Entries
 from tests.rules.mistakes.extra_lines import HONOUR_RULES
 from tests.rules.mistakes.years import year_named

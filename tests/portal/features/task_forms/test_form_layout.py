@@ -11,7 +11,7 @@ from services.portal.core.desk.request_context import MAX_BODY_BYTES, MAX_FIELDS
 from services.portal.core.forms.criterion_sections import criterion_notes
 from services.portal.core.forms.field_specs import field_specs
 from services.portal.core.forms.forms import FormBuilder, RowNote
-from services.reporting.database import open_engine
+from services.reporting.engine.database import open_engine
 from tests.portal.core.forms.event_forms import FORM, task_for
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on

@@ -1,0 +1,1 @@
+"""How read models are declared, written and read. Nothing here knows a topic."""

@@ -1,0 +1,102 @@
+"""In-memory read models as of an earlier log position, for pages requested with ``?as_of=`` and for a document's earlier versions."""
+
+from __future__ import annotations
+
+import sys
+from collections import deque
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.engine.database import open_engine, write_transaction
+from services.reporting.engine.empty_tables import copy_empty_tables
+from services.reporting.engine.rows import BufferedRows
+from services.reporting.engine.snapshot import read_snapshot
+from services.reporting.projections import ALL
+from services.reporting.projector.live import Projector
+from services.reporting.projector.rebuild import BATCH_SIZE
+from thidua.errors import LogCorruptError
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterable, Iterator, Sequence
+
+    from sqlalchemy import Engine
+
+    from services.reporting.engine.projected_entry import ProjectedEntry
+    from services.reporting.engine.projection import Projection
+    from services.reporting.engine.snapshot import ReadSnapshot
+    from services.reporting.projector.rebuild import PageReader
+
+_IDLE_ENGINES: Final[deque[Engine]] = deque(maxlen=2)
+"""Disposed engines. They hold no data, but keep their compiled statements, which take a third of a year's replay."""
+
+
+def read_models_as_of(
+    pages: PageReader, position: int, projections: Iterable[Projection] = ALL
+) -> Engine:
+    """
+    Return an in-memory database engine with the read models of the first *position* entries.
+
+    Only one thread at a time may use the engine. Call ``dispose()`` to free its memory.
+    """
+    engine = open_engine("sqlite://")
+    try:
+        _project_until_position(engine, pages, position, projections)
+    except BaseException:
+        engine.dispose()
+        raise
+    return engine
+
+
+def replay_excerpt(
+    entries: Iterable[tuple[int, bytes]],
+    stops: Iterable[int],
+    planned: Sequence[ProjectedEntry] = (),
+) -> Generator[ReadSnapshot, None, None]:
+    """
+    Yield read models of only these *entries*, such as those of one cluster, as of each position in *stops*.
+
+    An entry that depends on one outside the excerpt is skipped. A snapshot is valid until the next is asked for.
+    The *planned* entries, which nobody has signed yet, are applied for a stop at the last of them.
+    """
+    excerpt = list(entries)
+    with scratch_engine() as engine:
+        projector = Projector(engine, most_parked=sys.maxsize, is_excerpt=True)
+        copy_empty_tables(engine, projector.plan.version)
+        projector.start()
+        for stop in stops:
+            projector.apply([entry for entry in excerpt if entry[0] <= stop])
+            if planned and stop == planned[-1].position:
+                rows = BufferedRows(projector.generation.number, projector.plan.tables)
+                with write_transaction(engine) as connection:
+                    rows.use_connection(connection)
+                    projector.plan.project_batch(planned, rows)
+                    rows.flush()
+            with read_snapshot(engine) as read:
+                yield read
+
+
+@contextmanager
+def scratch_engine() -> Iterator[Engine]:
+    """Provide an engine with an empty in-memory database, which is discarded on exit."""
+    try:
+        engine = _IDLE_ENGINES.pop()
+    except IndexError:
+        engine = open_engine("sqlite://")
+    try:
+        yield engine
+    finally:
+        engine.dispose()
+        _IDLE_ENGINES.append(engine)
+
+
+def _project_until_position(
+    engine: Engine, pages: PageReader, position: int, projections: Iterable[Projection]
+) -> None:
+    projector = Projector(engine, projections)
+    copy_empty_tables(engine, projector.plan.version)
+    projector.start()
+    while projector.position < position:
+        page = pages(projector.position, min(BATCH_SIZE, position - projector.position))
+        if not page:
+            raise LogCorruptError(projector.position + 1, "an entry")
+        projector.apply(page)

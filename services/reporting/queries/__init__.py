@@ -1,0 +1,1 @@
+"""The named queries through which other services read the read models."""

@@ -1,0 +1,28 @@
+"""Queries for the timeline's derived events, which the services publish themselves."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+
+from services.reporting.projections.log.entries import timeline
+from thidua.contracts import SERVICES
+from thidua.deciding.log_index import service_source
+
+if TYPE_CHECKING:
+    from services.reporting.engine.snapshot import ReadSnapshot
+
+SERVICE_SOURCES: Final = tuple(service_source(service) for service in SERVICES)
+
+
+def derived_positions(read: ReadSnapshot, after: int, until: int) -> set[int]:
+    """Return the positions of the derived events after the position *after*, up to and including *until*."""
+    columns = read.table(timeline).c
+    query = select(columns.position).where(
+        columns.position > after,
+        columns.position <= until,
+        columns.outcome == "recorded",
+        columns.source.in_(SERVICE_SOURCES),
+    )
+    return set(read.connection.execute(query).scalars())

@@ -1,0 +1,1 @@
+"""Queries about recording on a unit's behalf."""
