@@ -19,7 +19,6 @@ from services.common.access.guard import PUBLIC, AccessConfiguration, AccessCont
 from services.portal.core.api_responses import ERROR_RESPONSES, complete_openapi
 from services.portal.core.desk.held_keys import capture_held_keys
 from services.portal.core.desk.scripts import script_routes
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
 from services.portal.core.history_cache import ReadModelProvider, capture_as_of_parameter
 from services.portal.core.ledger.ledger import LiveLedger
 from services.portal.core.live_parts import LIVE, LiveParts
@@ -38,8 +37,6 @@ from services.portal.features.classes import routes as classes
 from services.portal.features.commendations import routes as commendations
 from services.portal.features.conference import routes as conference
 from services.portal.features.corrections import routes as corrections
-from services.portal.features.documents import routes as documents
-from services.portal.features.documents.filed_papers import FiledPapers
 from services.portal.features.dossiers import routes as dossiers
 from services.portal.features.evidence import routes as evidence
 from services.portal.features.excel import routes as excel
@@ -47,8 +44,6 @@ from services.portal.features.feed.feed import add_feed
 from services.portal.features.hand_over import routes as hand_over
 from services.portal.features.help import routes as help_pages
 from services.portal.features.home import routes as home
-from services.portal.features.honours import routes as honours
-from services.portal.features.importing import routes as importing
 from services.portal.features.inspections import routes as inspections
 from services.portal.features.key_leaks import routes as key_leaks
 from services.portal.features.keys import routes as keys
@@ -72,6 +67,11 @@ from services.portal.features.task_forms import routes as task_forms
 from services.portal.features.voting import routes as voting
 from services.portal.features.workspace import routes as workspace
 from services.portal.features.year import routes as year
+from services.portal.importing.pages import routes as importing
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.pages import routes as documents
+from services.portal.papers.pages.filed_papers import FiledPapers
+from services.portal.staff_honours import routes as honours
 from services.reporting.settings import image_type
 from thidua.garbage_collection import collect_after_large_work
 

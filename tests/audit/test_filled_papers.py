@@ -9,14 +9,14 @@ import docx
 import pytest
 from docx.oxml.ns import qn
 
-from services.portal.core.documents.details import Details
-from services.portal.core.documents.provenance import Provenance
-from services.portal.features.documents.catalogue import (
+from services.portal.papers.layout.details import Details
+from services.portal.papers.layout.provenance import Provenance
+from services.portal.papers.pages.catalogue import (
     DOCUMENT_KINDS,
     available_documents,
     build_document,
 )
-from services.portal.features.documents.files import file_extensions, render_file
+from services.portal.papers.pages.files import file_extensions, render_file
 from services.reporting.projections.year.cycles import all_cycles
 from services.tools.auditing.rebuilding import PaperFinder
 from tests.snapshots.log import Log

@@ -13,7 +13,7 @@ import httpx
 import openpyxl
 import pytest
 
-from services.portal.features.documents.catalogue import DOCUMENT_KINDS
+from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
 from services.reporting.engine.database import open_engine
 from tests.audit.commands import run
 from tests.portal.support.html import Page

@@ -7,8 +7,8 @@ import pytest
 from PIL import Image
 
 import thidua
-from services.portal.core.documents.certificates import Printing, calibration_file
-from services.portal.core.documents.details import Details
+from services.portal.papers.layout.certificates import Printing, calibration_file
+from services.portal.papers.layout.details import Details
 from tests.audit.changed_years import archive_of, changed, first, until, withdrawal
 from tests.audit.held_papers import download, edited
 from tests.audit.reports import audit, parts

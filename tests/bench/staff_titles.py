@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING, Final
 
 from playwright.sync_api import sync_playwright
 
-from services.portal.core.tables.grids import parse_grids
-from services.portal.features.honours.sitting import MAX_PERSONS, REVIEWING
-from services.portal.features.honours.workbook import write_workbook
-from services.portal.features.importing.import_form import ANSWERS_FIELD, GRIDS_FIELD, encode_grids
-from tests.portal.features.honours.generated import staff
+from services.portal.importing.pages.import_form import ANSWERS_FIELD, GRIDS_FIELD, encode_grids
+from services.portal.importing.tables.grids import parse_grids
+from services.portal.staff_honours.sitting import MAX_PERSONS, REVIEWING
+from services.portal.staff_honours.workbook import write_workbook
 from tests.portal.features.workspace.office import LAST_YEAR, new_cluster
 from tests.portal.screenshots import open_page
+from tests.portal.staff_honours.generated import staff
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 
 if TYPE_CHECKING:

@@ -8,8 +8,8 @@ import tracemalloc
 from statistics import median
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.tables.grids import parse_grids
-from services.portal.features.importing.import_form import GRIDS_FIELD, encode_grids
+from services.portal.importing.pages.import_form import GRIDS_FIELD, encode_grids
+from services.portal.importing.tables.grids import parse_grids
 from tests.portal.features.workspace.office import CYCLE, new_cluster
 from tests.portal.support.table_files import xlsx
 

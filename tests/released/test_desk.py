@@ -11,8 +11,8 @@ from lxml import html
 
 from services.portal.core.workspace.draft import parse_draft
 from services.tools.scenarios.sandbox import JUDGES
-from tests.portal.features.honours.example import DECIDED, Clerk, edited, publish, serials, words_of
 from tests.portal.features.workspace.office import Office, text_of
+from tests.portal.staff_honours.example import DECIDED, Clerk, edited, publish, serials, words_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
 from tests.released.resumed_desk import ResumedDesk, policy_of

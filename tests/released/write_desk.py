@@ -7,7 +7,6 @@ import shutil
 
 from services.portal.core.workspace.draft import Change, format_draft
 from services.portal.features.workspace.routes import TABS
-from tests.portal.features.honours import example
 from tests.portal.features.workspace.office import (
     ANSWERS,
     CYCLE,
@@ -16,6 +15,7 @@ from tests.portal.features.workspace.office import (
     day,
     new_cluster,
 )
+from tests.portal.staff_honours import example
 from thidua.tlog.key_fingerprint import read_claimed_policy
 from thidua.tlog.policy import write_policy
 

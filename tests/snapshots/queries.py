@@ -6,7 +6,7 @@ from datetime import date, datetime
 
 from pydantic_core import to_jsonable_python
 
-from services.portal.features.documents.catalogue import subject_labels
+from services.portal.papers.pages.catalogue import subject_labels
 from services.reporting.projections.conference.conferences import cluster_report
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
 from services.reporting.projections.keys.invitations import find_invitations

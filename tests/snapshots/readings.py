@@ -16,11 +16,11 @@ from urllib.parse import quote
 import httpx
 from fastapi.routing import iter_route_contexts
 
-from services.portal.core.documents.details import TICK, Details
-from services.portal.core.documents.provenance import Provenance
-from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
-from services.portal.features.documents.dossier import build_dossier
-from services.portal.features.documents.files import file_extensions, render_file
+from services.portal.papers.layout.details import TICK, Details
+from services.portal.papers.layout.provenance import Provenance
+from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
+from services.portal.papers.pages.dossier import build_dossier
+from services.portal.papers.pages.files import file_extensions, render_file
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.queries.authority_work import count_pending_authority_tasks
 from services.reporting.queries.open_data import table_csv

@@ -2,9 +2,9 @@
 
 import re
 
-from services.portal.features.honours.documents import DOCUMENTS
-from tests.portal.features.honours import example
+from services.portal.staff_honours.documents import DOCUMENTS
 from tests.portal.features.workspace.office import new_cluster
+from tests.portal.staff_honours import example
 from tests.snapshots.texts import word_text
 
 ACTIONS = ("in", *(f"{name}.docx" for name in DOCUMENTS))

@@ -6,9 +6,9 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.core.documents.provenance import Provenance
-from services.portal.features.documents.files import render_files
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.layout.provenance import Provenance
+from services.portal.papers.pages.files import render_files
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.year.cycles import all_cycles

@@ -25,11 +25,11 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.archive.store import SealedLog
-    from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.history_cache import ReadModelProvider
     from services.portal.core.ledger.ledger import LiveLedger
     from services.portal.core.live_parts import LiveParts
     from services.portal.core.rendering.renderer import Renderer
+    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 
 CYCLE_API: Final = "/cycles/{authority}/{cluster}/{year}"
 CYCLE_PAGE: Final = "/nam/{authority}/{cluster}/{year}"

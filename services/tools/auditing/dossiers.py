@@ -6,11 +6,11 @@ from functools import cached_property
 from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.core.documents.details import Details
-from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
-from services.portal.core.documents.provenance import provenance_at_position
-from services.portal.features.documents.dossier import build_dossier, render_cluster_wide_drafts
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.layout.details import Details
+from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
+from services.portal.papers.layout.provenance import provenance_at_position
+from services.portal.papers.pages.dossier import build_dossier, render_cluster_wide_drafts
 from services.reporting.queries.awards.award_queries import read_awards
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document
@@ -22,7 +22,7 @@ from thidua.language import both, concat
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.portal.features.documents.dossier import Attachment
+    from services.portal.papers.pages.dossier import Attachment
     from thidua.audit.verified_archive import HeldFolder
 
 

@@ -6,8 +6,8 @@ import base64
 from datetime import date
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.features.documents.filed_papers import FiledPapers
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.pages.filed_papers import FiledPapers
 from services.reporting.projections.log.timeline import timeline_entries_at_positions
 from services.reporting.projections.recording.records import Record, open_disputes
 from services.tools.auditing.awarding import explain_award

@@ -6,10 +6,10 @@ from contextlib import contextmanager
 from functools import cache
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.core.documents.blocks import DRAFT_NOTICE
-from services.portal.core.documents.provenance import provenance_at_position
-from services.portal.features.documents.filed_papers import FiledPapers
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.layout.blocks import DRAFT_NOTICE
+from services.portal.papers.layout.provenance import provenance_at_position
+from services.portal.papers.pages.filed_papers import FiledPapers
 from services.reporting.engine.withholding import TextMask
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projections.log.timeline import timeline_entries_at_positions

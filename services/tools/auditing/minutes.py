@@ -10,11 +10,11 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.core.documents.provenance import provenance_at_position
-from services.portal.core.documents.word import to_word
-from services.portal.features.documents.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.features.voting.counting_minutes import CountingMinutes, build_counting_minutes
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.layout.provenance import provenance_at_position
+from services.portal.papers.layout.word import to_word
+from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, build_document
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from thidua.errors import RejectError

@@ -22,7 +22,7 @@ from thidua.words.codes import WORDS
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from services.portal.core.documents.blocks import Grant
+    from services.portal.papers.layout.blocks import Grant
     from services.reporting.engine.snapshot import ReadSnapshot
     from services.tools.auditing.facts import CycleEvents
     from thidua.audit.paper_differences import FilledBlank

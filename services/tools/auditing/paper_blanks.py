@@ -17,10 +17,10 @@ from itertools import groupby
 from operator import itemgetter
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import DraftingInstruction, Signature
-from services.portal.core.documents.dates import format_date
-from services.portal.core.documents.details import TICK, Details
 from services.portal.core.rendering.errors import InvalidDetailError
+from services.portal.papers.layout.blocks import DraftingInstruction, Signature
+from services.portal.papers.layout.dates import format_date
+from services.portal.papers.layout.details import TICK, Details
 from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.tools.auditing.paper_matching import Marks, Match, match_lines
 from thidua.audit.office_package import Line, make_lines
@@ -30,8 +30,8 @@ from thidua.excel.cells import day_of
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-    from services.portal.core.documents.blocks import OfficialDocument
-    from services.portal.core.documents.details import Blank
+    from services.portal.papers.layout.blocks import OfficialDocument
+    from services.portal.papers.layout.details import Blank
 
 _DAY: Final = re.compile(r"ngày (\d\d?) tháng (\d\d?) năm (20\d\d)")
 _AMOUNT: Final = re.compile(r"\b\d{1,3}(?:\.\d{3}){1,3}\b|\b\d{1,3}(?= đồng)")

@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.core.documents.details import Details
-from services.portal.core.documents.provenance import provenance_at_position
-from services.portal.features.documents.catalogue import DOCUMENT_KINDS
-from services.portal.features.documents.files import render_files
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.layout.details import Details
+from services.portal.papers.layout.provenance import provenance_at_position
+from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
+from services.portal.papers.pages.files import render_files
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.masking import replay_masked
 from services.tools.auditing.minutes import write_document

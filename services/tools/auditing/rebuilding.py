@@ -7,13 +7,13 @@ from dataclasses import astuple, replace
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.documents.ballot_archives import BallotArchiveCache
-from services.portal.features.documents.catalogue import (
+from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+from services.portal.papers.pages.catalogue import (
     DOCUMENT_KINDS,
     available_documents,
     build_document,
 )
-from services.portal.features.documents.files import file_extensions, render_file
+from services.portal.papers.pages.files import file_extensions, render_file
 from services.reporting.projections.year.cycles import Cycle, all_cycles
 from services.tools.auditing.paper_blanks import BlankSearch
 from thidua.audit.inspection import RebuiltPaper
@@ -23,9 +23,9 @@ from thidua.excel.container import unpacked
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from services.portal.core.documents.blocks import OfficialDocument
-    from services.portal.core.documents.details import Details
-    from services.portal.core.documents.provenance import Provenance
+    from services.portal.papers.layout.blocks import OfficialDocument
+    from services.portal.papers.layout.details import Details
+    from services.portal.papers.layout.provenance import Provenance
     from services.reporting.engine.snapshot import ReadSnapshot
     from thidua.audit.office_package import Line
     from thidua.audit.paper_files import Content

@@ -13,8 +13,8 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
-from tests.portal.features.honours import example
 from tests.portal.journeys.user import POLLING, User, set_up
+from tests.portal.staff_honours import example
 from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.serve.running import Served, succeeded, thidua
 

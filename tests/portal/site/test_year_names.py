@@ -15,16 +15,12 @@ import pytest
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
 from services.portal.core.rendering.formatting import Formatter
-from services.portal.features.honours.documents import DOCUMENTS
+from services.portal.staff_honours.documents import DOCUMENTS
 from services.reporting.engine.database import open_engine
 from services.reporting.projections.log.entries import timeline
 from services.tools.auditing.explaining import explain
 from tests.audit.sealed import sealed
 from tests.notifications.service import Service
-from tests.portal.features.documents.filled_papers import FILE, papers_of, texts
-from tests.portal.features.documents.office_year import RULES, VOTED, document, publish
-from tests.portal.features.honours.example import Clerk, to_xlsx
-from tests.portal.features.importing.review_page import Form, events_of
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,
@@ -34,6 +30,10 @@ from tests.portal.features.workspace.office import (
     new_cluster,
     text_of,
 )
+from tests.portal.importing.pages.review_page import Form, events_of
+from tests.portal.papers.pages.filled_papers import FILE, papers_of, texts
+from tests.portal.papers.pages.office_year import RULES, VOTED, document, publish
+from tests.portal.staff_honours.example import Clerk, to_xlsx
 from tests.portal.support.html import Page
 from tests.portal.support.navigation import listed_forms
 from tests.portal.support.open_desk import AUTHORITY

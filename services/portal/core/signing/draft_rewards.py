@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import DraftingInstruction
 from services.portal.core.ledger.base_salary import unrecorded_salary
+from services.portal.papers.layout.blocks import DraftingInstruction
 from services.reporting.projections.rulebook.rules import salaries
 from thidua.clock import local_day
 from thidua.deciding.registry import Registry
@@ -16,7 +16,7 @@ from thidua_server.rules.awards import reward_on, title_for_recipient
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.document_data import DocumentData
 
 
 def reward_due(data: DocumentData, code: str, who: str = "unit") -> int | None:

@@ -6,9 +6,9 @@ from datetime import date
 from typing import TYPE_CHECKING, Final
 
 from services.portal.core.desk.request_context import ROOT
-from services.portal.core.documents.dates import to_day
 from services.portal.features.agenda.calendar_file import CalendarEntry
 from services.portal.features.home.cycle_view import CycleView, registries_and_cycles_of_unit
+from services.portal.papers.layout.dates import to_day
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.inspections import inspections
 from services.reporting.projections.rulebook.rules import cycle_regulation

@@ -6,8 +6,10 @@ import sys
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.amounts import amount_with_words
-from services.portal.core.documents.blocks import (
+from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
+from services.portal.features.conference.minutes import proposing_conference
+from services.portal.papers.layout.amounts import amount_with_words
+from services.portal.papers.layout.blocks import (
     Annex,
     Column,
     DraftingInstruction,
@@ -15,16 +17,14 @@ from services.portal.core.documents.blocks import (
     Paragraph,
     Table,
 )
-from services.portal.core.documents.body import assemble_document, list_with_introduction
-from services.portal.core.documents.dates import to_day
-from services.portal.core.documents.decisions import closing_articles, reward_clause
-from services.portal.core.documents.extracts import as_extract_if_partial
-from services.portal.core.documents.letterheads import as_of_typed_date
-from services.portal.core.documents.meetings import cite_minutes
-from services.portal.core.documents.openings import decision_opening
-from services.portal.core.documents.subjects import YEAR
-from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
-from services.portal.features.conference.minutes import proposing_conference
+from services.portal.papers.layout.body import assemble_document, list_with_introduction
+from services.portal.papers.layout.dates import to_day
+from services.portal.papers.layout.decisions import closing_articles, reward_clause
+from services.portal.papers.layout.extracts import as_extract_if_partial
+from services.portal.papers.layout.letterheads import as_of_typed_date
+from services.portal.papers.layout.meetings import cite_minutes
+from services.portal.papers.layout.openings import decision_opening
+from services.portal.papers.layout.subjects import YEAR
 from services.reporting.queries.awards.award_queries import decisions_of_day, read_awards
 from services.reporting.queries.awards.progress_queries import read_award_progress
 from services.reporting.queries.registry.body_names import (
@@ -37,8 +37,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from datetime import date
 
-    from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block, OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.queries.awards.award_queries import Award
 
 

@@ -6,7 +6,10 @@ from collections import Counter
 from math import inf
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import (
+from services.portal.features.conference.minutes import proposing_conference
+from services.portal.features.reports.documents import target_results
+from services.portal.features.voting.counting_minutes import format_percentage
+from services.portal.papers.layout.blocks import (
     Annex,
     BulletList,
     Column,
@@ -15,33 +18,30 @@ from services.portal.core.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.core.documents.body import (
+from services.portal.papers.layout.body import (
     assemble_document,
     end_with_full_stop,
     list_with_introduction,
     split_paragraphs,
     typed_paragraphs,
 )
-from services.portal.core.documents.dates import format_date, to_day
-from services.portal.core.documents.decisions import requested_action
-from services.portal.core.documents.meetings import held_at, time_of
-from services.portal.core.documents.openings import (
+from services.portal.papers.layout.dates import format_date, to_day
+from services.portal.papers.layout.decisions import requested_action
+from services.portal.papers.layout.meetings import held_at, time_of
+from services.portal.papers.layout.openings import (
     authority_document_opening,
     cluster_document_opening,
     letter_opening,
     unit_document_opening,
 )
-from services.portal.core.documents.signatures import (
+from services.portal.papers.layout.signatures import (
     chair_signature_blocks,
     letter_signature_blocks,
     person_with_signature,
     signature_block,
     unit_head_signature,
 )
-from services.portal.core.documents.subjects import year_subject_if
-from services.portal.features.conference.minutes import proposing_conference
-from services.portal.features.reports.documents import target_results
-from services.portal.features.voting.counting_minutes import format_percentage
+from services.portal.papers.layout.subjects import year_subject_if
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.queries.awards.award_queries import read_awards
 from services.reporting.queries.awards.statistics import awards_only_imported
@@ -57,8 +57,8 @@ from thidua.contracts.subject import parse_subject
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block, OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.queries.awards.award_queries import Award
     from services.reporting.queries.voting.ballot_queries import Ballot
     from thidua_server.rules.award_progress import State

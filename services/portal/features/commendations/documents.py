@@ -5,29 +5,29 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import Grant, Paragraph
-from services.portal.core.documents.body import (
+from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
+from services.portal.papers.layout.blocks import Grant, Paragraph
+from services.portal.papers.layout.body import (
     assemble_document,
     end_with_full_stop,
     split_paragraphs,
 )
-from services.portal.core.documents.decisions import (
+from services.portal.papers.layout.decisions import (
     closing_articles,
     requested_action,
     reward_clause,
 )
-from services.portal.core.documents.extracts import as_extract_if_partial
-from services.portal.core.documents.letterheads import as_of_typed_date
-from services.portal.core.documents.openings import decision_opening, unit_document_opening
-from services.portal.core.documents.signatures import signature_block, unit_head_signature
-from services.portal.core.signing.draft_rewards import reward_due, salary_clause, salary_notices
+from services.portal.papers.layout.extracts import as_extract_if_partial
+from services.portal.papers.layout.letterheads import as_of_typed_date
+from services.portal.papers.layout.openings import decision_opening, unit_document_opening
+from services.portal.papers.layout.signatures import signature_block, unit_head_signature
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.queries.awards.award_queries import decisions_of_day
 from services.reporting.queries.registry.body_names import submission_addressee
 
 if TYPE_CHECKING:
-    from services.portal.core.documents.blocks import OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.projections.commendations import Commendation
 
 _KINDS: Final = {"sudden": "khen thưởng đột xuất", "thematic": "khen thưởng theo chuyên đề"}

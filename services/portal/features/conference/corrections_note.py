@@ -11,22 +11,6 @@ from dataclasses import replace
 from itertools import chain, pairwise
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.documents.blocks import (
-    Column,
-    LegalBases,
-    Note,
-    Paragraph,
-    Signatures,
-    Table,
-)
-from services.portal.core.documents.body import assemble_document
-from services.portal.core.documents.dates import format_date, to_day
-from services.portal.core.documents.document_data import DocumentData
-from services.portal.core.documents.history import data_at_positions, source_positions
-from services.portal.core.documents.meetings import cite_minutes, conference_role, held_at
-from services.portal.core.documents.openings import cluster_document_opening
-from services.portal.core.documents.signatures import signature_block
-from services.portal.core.documents.statements import Difference, read_statements
 from services.portal.features.conference.documents import find_conference
 from services.portal.features.conference.minutes import (
     SCORES_TITLE,
@@ -34,6 +18,22 @@ from services.portal.features.conference.minutes import (
     opened_conferences,
     written_at,
 )
+from services.portal.papers.layout.blocks import (
+    Column,
+    LegalBases,
+    Note,
+    Paragraph,
+    Signatures,
+    Table,
+)
+from services.portal.papers.layout.body import assemble_document
+from services.portal.papers.layout.dates import format_date, to_day
+from services.portal.papers.layout.document_data import DocumentData
+from services.portal.papers.layout.history import data_at_positions, source_positions
+from services.portal.papers.layout.meetings import cite_minutes, conference_role, held_at
+from services.portal.papers.layout.openings import cluster_document_opening
+from services.portal.papers.layout.signatures import signature_block
+from services.portal.papers.layout.statements import Difference, read_statements
 from services.reporting.projections.log.corrections import (
     list_corrections,
     list_replacements,
@@ -46,7 +46,7 @@ from services.reporting.projections.typing_errors import list_typing_errors, typ
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.documents.blocks import OfficialDocument
+    from services.portal.papers.layout.blocks import OfficialDocument
     from services.reporting.projections.log.corrections import Replacement
 
 _NAME: Final = "Bản đính chính"

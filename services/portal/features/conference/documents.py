@@ -6,7 +6,8 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import (
+from services.portal.features.conference.slips import read_slips
+from services.portal.papers.layout.blocks import (
     Column,
     Paragraph,
     Signature,
@@ -14,20 +15,19 @@ from services.portal.core.documents.blocks import (
     Table,
     Title,
 )
-from services.portal.core.documents.body import assemble_document, list_with_introduction
-from services.portal.core.documents.dates import format_date
-from services.portal.core.documents.meetings import conference_place, conference_start
-from services.portal.core.documents.openings import cluster_document_opening
-from services.portal.core.documents.signatures import chair_signature_blocks
-from services.portal.core.documents.subjects import without_duplicates
-from services.portal.features.conference.slips import read_slips
+from services.portal.papers.layout.body import assemble_document, list_with_introduction
+from services.portal.papers.layout.dates import format_date
+from services.portal.papers.layout.meetings import conference_place, conference_start
+from services.portal.papers.layout.openings import cluster_document_opening
+from services.portal.papers.layout.signatures import chair_signature_blocks
+from services.portal.papers.layout.subjects import without_duplicates
 from services.reporting.projections.conference.conferences import conferences, list_conferences
 from services.reporting.queries.conference.standing import read_meeting_kinds
 from services.reporting.queries.voting.ballot_queries import ballot_summaries, list_ballots
 
 if TYPE_CHECKING:
-    from services.portal.core.documents.blocks import OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.projections.conference.conferences import Conference
 
 

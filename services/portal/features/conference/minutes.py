@@ -7,23 +7,6 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.core.documents.blocks import BulletList, Heading, Paragraph, Subheading
-from services.portal.core.documents.body import (
-    assemble_document,
-    list_with_introduction,
-    split_paragraphs,
-)
-from services.portal.core.documents.dates import format_time, to_day
-from services.portal.core.documents.meetings import (
-    conference_place,
-    conference_role,
-    conference_start,
-    describe_attendance_change,
-    held_at,
-    time_of,
-)
-from services.portal.core.documents.openings import cluster_document_opening
-from services.portal.core.documents.signatures import signature_block
 from services.portal.features.conference.documents import find_conference
 from services.portal.features.conference.minutes_votes import (
     describe_ballot,
@@ -33,6 +16,23 @@ from services.portal.features.conference.minutes_votes import (
 )
 from services.portal.features.pledge.documents import signed_targets_table
 from services.portal.features.scoring.documents import left_out_notes, ranking_notes, ranking_table
+from services.portal.papers.layout.blocks import BulletList, Heading, Paragraph, Subheading
+from services.portal.papers.layout.body import (
+    assemble_document,
+    list_with_introduction,
+    split_paragraphs,
+)
+from services.portal.papers.layout.dates import format_time, to_day
+from services.portal.papers.layout.meetings import (
+    conference_place,
+    conference_role,
+    conference_start,
+    describe_attendance_change,
+    held_at,
+    time_of,
+)
+from services.portal.papers.layout.openings import cluster_document_opening
+from services.portal.papers.layout.signatures import signature_block
 from services.reporting.projections.conference.attendance import Sitting, list_sittings
 from services.reporting.projections.conference.conference_records import read_vote_records
 from services.reporting.projections.conference.conferences import conferences, list_conferences
@@ -48,8 +48,8 @@ from services.reporting.queries.voting.ballot_queries import (
 from thidua.contracts.ballots import ConferenceClosed
 
 if TYPE_CHECKING:
-    from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block, OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.projections.conference.conferences import Conference
     from services.reporting.queries.awards.award_queries import Award
     from services.reporting.queries.voting.ballot_queries import Ballot

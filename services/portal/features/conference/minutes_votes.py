@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import Column, Paragraph, Table
-from services.portal.core.documents.body import end_with_full_stop
-from services.portal.core.documents.meetings import describe_attendance_change
 from services.portal.features.voting.counting_minutes import (
     describe_slips_issued,
     format_percentage,
     remark_on_blank_votes,
 )
+from services.portal.papers.layout.blocks import Column, Paragraph, Table
+from services.portal.papers.layout.body import end_with_full_stop
+from services.portal.papers.layout.meetings import describe_attendance_change
 from services.reporting.projections.conference.attendance import changes_during_ballot
 from services.reporting.queries.voting.ballot_queries import ballot_details
 from services.reporting.queries.voting.conclusion import describe_ballot_outcome
 from services.reporting.queries.voting.slips import count_slips
 
 if TYPE_CHECKING:
-    from services.portal.core.documents.blocks import Block
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.queries.voting.ballot_queries import Ballot
 
 

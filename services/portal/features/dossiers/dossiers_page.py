@@ -9,12 +9,12 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.request_context import ROOT, DeskPages
-from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.signing.batches import find_batches
-from services.portal.features.documents.dossier import uploaded_files
 from services.portal.features.dossiers.dossiers import group_by_section, proposed_units
+from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
+from services.portal.papers.pages.dossier import uploaded_files
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.queries.awards.award_queries import read_awards

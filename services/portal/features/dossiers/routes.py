@@ -12,9 +12,9 @@ from services.portal.core.api_responses import Answer
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
-from services.portal.features.documents.dossier import missing_documents
 from services.portal.features.dossiers.dossier_queue_page import dossier_queue_pages
 from services.portal.features.dossiers.dossiers_page import dossier_pages
+from services.portal.papers.pages.dossier import missing_documents
 from services.reporting.engine.snapshot import ReadSnapshot
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.rulebook.requirements import required_documents

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.features.documents.dossier import uploaded_files
 from services.portal.features.dossiers.dossiers import proposed_units
+from services.portal.papers.pages.dossier import uploaded_files
 from services.reporting.projections.evidence.file_signatures import read_signature_findings
 from services.reporting.projections.evidence.signed_papers import list_signed_documents
 from services.reporting.queries.awards.progress_queries import read_award_progress

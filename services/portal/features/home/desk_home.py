@@ -9,7 +9,6 @@ from fastapi import APIRouter, Query, Response
 
 from services.portal.core.desk.display_names import task_title
 from services.portal.core.desk.request_context import ROOT, DeskPages
-from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.page_route import PageRoute
@@ -37,6 +36,7 @@ from services.portal.features.officers.secretaries import former_secretaries
 from services.portal.features.registry.registry_tables import SearchText, cluster_members
 from services.portal.features.reports.replacement_notices import replacement_notices
 from services.portal.features.secret_ballots.secret_tasks import desk_secret_tasks
+from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
 from services.reporting.projections.keys.invitations import find_invitations
 from services.reporting.projections.log.timeline import timeline_entries
 from services.reporting.queries.filed_papers import outdated_results_and_papers

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import (
+from services.portal.papers.layout.blocks import (
     BulletList,
     Column,
     Heading,
@@ -12,14 +12,14 @@ from services.portal.core.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.core.documents.body import (
+from services.portal.papers.layout.body import (
     assemble_document,
     split_paragraphs,
     typed_paragraphs,
 )
-from services.portal.core.documents.dates import format_date
-from services.portal.core.documents.openings import cluster_document_opening
-from services.portal.core.documents.signatures import (
+from services.portal.papers.layout.dates import format_date
+from services.portal.papers.layout.openings import cluster_document_opening
+from services.portal.papers.layout.signatures import (
     chair_signature_blocks,
     person_with_signature,
     signature_block,
@@ -28,8 +28,8 @@ from services.portal.core.documents.signatures import (
 from services.reporting.projections.inspections import list_inspections
 
 if TYPE_CHECKING:
-    from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block, OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.projections.inspections import Inspection
 
 

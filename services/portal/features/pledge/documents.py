@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import (
+from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
+from services.portal.papers.layout.blocks import (
     Annex,
     BulletList,
     Column,
@@ -14,25 +15,24 @@ from services.portal.core.documents.blocks import (
     Signatures,
     Table,
 )
-from services.portal.core.documents.body import (
+from services.portal.papers.layout.body import (
     assemble_document,
     list_with_introduction,
     numbered_sections,
     split_paragraphs,
     typed_paragraphs,
 )
-from services.portal.core.documents.dates import format_date
-from services.portal.core.documents.openings import cluster_document_opening, unit_document_opening
-from services.portal.core.documents.signatures import (
+from services.portal.papers.layout.dates import format_date
+from services.portal.papers.layout.openings import cluster_document_opening, unit_document_opening
+from services.portal.papers.layout.signatures import (
     chair_signature_blocks,
     signature_block,
     unit_head_name,
     unit_head_signature,
     unit_signer,
 )
-from services.portal.core.documents.signers import roles_for_position
-from services.portal.core.documents.subjects import year_subject_if
-from services.portal.features.pledge.text_cells import TEXT_ON_PAPER
+from services.portal.papers.layout.signers import roles_for_position
+from services.portal.papers.layout.subjects import year_subject_if
 from services.reporting.projections.pledge.pledges import launches, pledges
 from services.reporting.projections.recording.records import paper_records_at_positions
 from services.reporting.projections.year.cycles import steps
@@ -41,8 +41,8 @@ from services.reporting.queries.registry.body_names import DOTS
 from services.reporting.queries.year.board import last_valid_day
 
 if TYPE_CHECKING:
-    from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block, OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.queries.pledge.pledge_queries import Pledge
     from services.reporting.queries.pledge.pledge_queries import Signature as PledgeSignature
 

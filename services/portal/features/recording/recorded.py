@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, TypeAlias
 
-from services.portal.core.documents.blocks import Note
-from services.portal.core.documents.document_data import DocumentData
+from services.portal.papers.layout.blocks import Note
+from services.portal.papers.layout.document_data import DocumentData
 from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.recording.records import paper_records_at_positions
 from services.reporting.projections.year.cycles import steps

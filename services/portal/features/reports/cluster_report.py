@@ -5,18 +5,6 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.blocks import Annex, Paragraph, Subheading
-from services.portal.core.documents.body import (
-    assemble_document,
-    end_with_full_stop,
-    list_with_introduction,
-    numbered_sections,
-    typed_paragraphs,
-)
-from services.portal.core.documents.dates import format_date
-from services.portal.core.documents.openings import cluster_document_opening
-from services.portal.core.documents.signatures import chair_signature_blocks
-from services.portal.core.documents.subjects import current_and_former_members, year_subject_if
 from services.portal.features.movement.report_sentences import (
     describe_commendations,
     describe_good_practices,
@@ -38,6 +26,18 @@ from services.portal.features.scoring.documents import (
     ranking_table,
     units_with_scoring_table,
 )
+from services.portal.papers.layout.blocks import Annex, Paragraph, Subheading
+from services.portal.papers.layout.body import (
+    assemble_document,
+    end_with_full_stop,
+    list_with_introduction,
+    numbered_sections,
+    typed_paragraphs,
+)
+from services.portal.papers.layout.dates import format_date
+from services.portal.papers.layout.openings import cluster_document_opening
+from services.portal.papers.layout.signatures import chair_signature_blocks
+from services.portal.papers.layout.subjects import current_and_former_members, year_subject_if
 from services.reporting.projections.conference import conferences
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.scoring.ranking import find_ranking
@@ -49,8 +49,8 @@ from services.reporting.queries.year.board import read_progress_board
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block, OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.queries.pledge.pledge_queries import Pledge
 
 

@@ -6,16 +6,6 @@ from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import Column, Paragraph, Table
-from services.portal.core.documents.body import (
-    assemble_document,
-    list_with_introduction,
-    numbered_sections,
-    split_paragraphs,
-    typed_paragraphs,
-)
-from services.portal.core.documents.openings import unit_document_opening
-from services.portal.core.documents.signatures import signature_block, unit_head_signature
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.movement.report_sentences import (
     describe_commendations,
@@ -28,6 +18,16 @@ from services.portal.features.reports.figures import (
     PAPER_REPORT_SUMMARY,
     figure_name,
 )
+from services.portal.papers.layout.blocks import Column, Paragraph, Table
+from services.portal.papers.layout.body import (
+    assemble_document,
+    list_with_introduction,
+    numbered_sections,
+    split_paragraphs,
+    typed_paragraphs,
+)
+from services.portal.papers.layout.openings import unit_document_opening
+from services.portal.papers.layout.signatures import signature_block, unit_head_signature
 from services.reporting.queries.pledge.pledge_queries import find_pledge
 from services.reporting.queries.pledge.target_results import carried_over, declining_units
 from services.reporting.queries.registry.body_names import DOTS
@@ -38,8 +38,8 @@ from thidua_server.rules.pledge import target_applies
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.portal.core.documents.blocks import Block, OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block, OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
 
 _HEADINGS_BY_KIND: Final = {
     "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),

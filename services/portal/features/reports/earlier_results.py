@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.core.documents.subjects import YEAR
+from services.portal.papers.layout.subjects import YEAR
 from services.reporting.engine.projected_entry import read_batch
 from services.reporting.projections.log.corrections import earlier_publications
 from services.reporting.queries.pledge.target_results import (
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from datetime import date
 
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.document_data import DocumentData
 
 
 def values_until(

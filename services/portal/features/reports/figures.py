@@ -8,10 +8,10 @@ from datetime import date
 from decimal import ROUND_HALF_UP, Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import Column, Paragraph, Table
-from services.portal.core.documents.names import slug
 from services.portal.core.rendering.formatting import NOTHING
 from services.portal.features.reports.earlier_results import values_until
+from services.portal.papers.layout.blocks import Column, Paragraph, Table
+from services.portal.papers.layout.names import slug
 from services.reporting.queries.pledge.pledge_queries import find_pledge
 from services.reporting.queries.pledge.target_results import (
     ReportedValue,
@@ -25,8 +25,8 @@ from thidua_server.rules.pledge import target_applies
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from services.portal.core.documents.blocks import Block
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import Block
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.queries.pledge.counted_results import CountedResult
     from services.reporting.queries.pledge.pledge_queries import PledgeTarget
 

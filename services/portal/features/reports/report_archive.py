@@ -10,9 +10,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import Heading, OfficialDocument, Paragraph, Title
-from services.portal.core.documents.packing import reproducible_zip
 from services.portal.core.field_names import event_field
+from services.portal.papers.layout.blocks import Heading, OfficialDocument, Paragraph, Title
+from services.portal.papers.layout.packing import reproducible_zip
 from thidua.clock import parse_instant
 from thidua.text import search_form
 
@@ -20,9 +20,9 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
     from services.portal.core.desk.submissions import Submission
-    from services.portal.core.documents.blocks import Block
-    from services.portal.core.documents.provenance import Provenance
     from services.portal.core.rendering.formatting import Formatter
+    from services.portal.papers.layout.blocks import Block
+    from services.portal.papers.layout.provenance import Provenance
 
 _MAX_STEM_LENGTH: Final = 120
 """The longest file name without extension; Windows limits a whole path to 260 characters."""
@@ -47,7 +47,7 @@ def zip_report_documents(
     reports: Sequence[Submission], stored: Collection[str], formatter: Formatter, footer: Provenance
 ) -> bytes:
     """Return a ZIP archive with one Word file for each report."""
-    from services.portal.core.documents.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
+    from services.portal.papers.layout.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
 
     files = []
     for stem, report in _with_unique_file_names(reports):

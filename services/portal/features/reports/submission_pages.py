@@ -13,8 +13,6 @@ from services.portal.core.desk.submissions import (
     publishers_that_can_correct,
     submissions_at_positions,
 )
-from services.portal.core.documents.packing import MAX_DOSSIER_BYTES
-from services.portal.core.documents.provenance import Provenance
 from services.portal.core.rendering import parameters as given
 from services.portal.core.rendering.errors import require_found
 from services.portal.core.rendering.formatting import Formatter
@@ -23,6 +21,8 @@ from services.portal.features.reports.report_archive import (
     file_stem,
     zip_report_documents,
 )
+from services.portal.papers.layout.packing import MAX_DOSSIER_BYTES
+from services.portal.papers.layout.provenance import Provenance
 from services.reporting.projections.takedowns import (
     files_taken_down,
     is_file_attached_to_an_event,

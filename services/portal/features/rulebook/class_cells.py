@@ -6,11 +6,11 @@ from collections import Counter
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.names import slug
 from services.portal.core.workspace.cells import Cell, Heading, Row, Table, fields, is_row_filled
 from services.portal.core.workspace.editor import ANSWER_LENGTH, AUTHORITY, OFFICER
 from services.portal.core.workspace.facts import Fact
 from services.portal.features.rulebook.spare_rows import spare_keys
+from services.portal.papers.layout.names import slug
 from services.units import queries as units
 from thidua.contracts.classes import ClassesAdopted, UnitClass
 from thidua.deciding.rule_versions import CLASSES_REDATED_SINCE

@@ -7,10 +7,10 @@ from itertools import count
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.core.desk.task_cells import BONUS, MINUS
-from services.portal.core.documents.names import slug
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Heading, Row, Table, is_row_filled
 from services.portal.features.rulebook.spare_rows import spare_keys
+from services.portal.papers.layout.names import slug
 from thidua.contracts.rulebook import AdjustmentItem, BonusItem, ScoringTableV5
 
 if TYPE_CHECKING:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.core.documents.names import slug
 from services.portal.core.field_names import dumped_field
 from services.portal.core.workspace.cells import Heading, Row, Table
 from services.portal.core.workspace.editor import AUTHORITY
 from services.portal.features.rulebook.spare_rows import spare_keys
+from services.portal.papers.layout.names import slug
 from services.reporting.queries.registry.body_names import SHORT_BLANK
 from services.reporting.queries.rulebook.issuers import THE_AUTHORITY, find_issuer
 from thidua.contracts import units as u

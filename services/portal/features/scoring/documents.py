@@ -8,21 +8,21 @@ from decimal import Decimal
 from itertools import groupby
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import Column, Heading, Paragraph, Signature, Table
-from services.portal.core.documents.body import assemble_document, typed_paragraphs
-from services.portal.core.documents.dates import format_date, format_period
-from services.portal.core.documents.names import join_names
-from services.portal.core.documents.openings import cluster_document_opening, unit_document_opening
-from services.portal.core.documents.signatures import (
+from services.portal.core.field_names import with_fields
+from services.portal.core.rendering.formatting import NOTHING
+from services.portal.features.scoring.exemptions import exemptions_of_ranking
+from services.portal.papers.layout.blocks import Column, Heading, Paragraph, Signature, Table
+from services.portal.papers.layout.body import assemble_document, typed_paragraphs
+from services.portal.papers.layout.dates import format_date, format_period
+from services.portal.papers.layout.names import join_names
+from services.portal.papers.layout.openings import cluster_document_opening, unit_document_opening
+from services.portal.papers.layout.signatures import (
     chair_signature_blocks,
     person_with_signature,
     signature_block,
     unit_head_signature,
 )
-from services.portal.core.documents.subjects import year_subject_if
-from services.portal.core.field_names import with_fields
-from services.portal.core.rendering.formatting import NOTHING
-from services.portal.features.scoring.exemptions import exemptions_of_ranking
+from services.portal.papers.layout.subjects import year_subject_if
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.scoring.ranking import (
     find_ranking,
@@ -48,8 +48,8 @@ from thidua_server.rules.exemption_text import describe_exemption
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.documents.blocks import OfficialDocument
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.blocks import OfficialDocument
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.engine.rows import Row
     from services.reporting.projections.scoring.ranking import RankedUnit, Ranking
     from services.reporting.queries.scoring.score_queries import Scores

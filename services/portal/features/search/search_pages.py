@@ -12,8 +12,8 @@ from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
 from services.portal.core.rendering.page_route import PageRoute
-from services.portal.features.documents.catalogue import DOCUMENT_KINDS, available_documents
 from services.portal.features.help.guide_files import find_sections
+from services.portal.papers.pages.catalogue import DOCUMENT_KINDS, available_documents
 from services.reporting.engine.search_tokens import contains_phrase, parse_query, tokenise
 from services.reporting.projections.registry.units import clusters
 from services.reporting.projections.registry.year_kinds import cluster_year_kind
@@ -32,9 +32,9 @@ from thidua.contracts import wire_names
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.portal.core.documents.ballot_archives import BallotArchiveCache
     from services.portal.core.routing import Site
-    from services.portal.features.documents.catalogue import DocumentKind
+    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+    from services.portal.papers.pages.catalogue import DocumentKind
     from services.reporting.engine.rows import Row
     from services.reporting.engine.search_tokens import SearchQuery
     from services.reporting.engine.snapshot import ReadSnapshot

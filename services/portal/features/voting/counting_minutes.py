@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
-from services.portal.core.documents.meetings import held_at
+from services.portal.papers.layout.meetings import held_at
 from services.reporting.projections.conference.attendance import (
     AttendanceChange,
     changes_during_ballot,
@@ -37,8 +37,8 @@ from services.reporting.queries.voting.slips import SlipCount, count_registered,
 from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:
-    from services.portal.core.documents.ballot_archives import BallotArchiveCache
-    from services.portal.core.documents.document_data import DocumentData
+    from services.portal.papers.layout.ballot_archives import BallotArchiveCache
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.engine.snapshot import ReadSnapshot
 
 

@@ -5,7 +5,13 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from services.portal.core.documents.blocks import (
+from services.portal.features.voting.counting_minutes import (
+    ballot_time,
+    build_counting_minutes,
+    describe_slips_issued,
+    remark_on_blank_votes,
+)
+from services.portal.papers.layout.blocks import (
     Block,
     BulletList,
     CodeList,
@@ -17,24 +23,18 @@ from services.portal.core.documents.blocks import (
     Table,
     Title,
 )
-from services.portal.core.documents.body import end_with_full_stop, list_with_introduction
-from services.portal.core.documents.dates import format_date, format_time
-from services.portal.core.documents.meetings import (
+from services.portal.papers.layout.body import end_with_full_stop, list_with_introduction
+from services.portal.papers.layout.dates import format_date, format_time
+from services.portal.papers.layout.meetings import (
     conference_place,
     conference_role,
     conference_start,
     describe_absentees,
     describe_attendance_change,
 )
-from services.portal.core.documents.names import join_names
-from services.portal.core.documents.openings import cluster_document_opening
-from services.portal.core.documents.signatures import person_with_signature, signature_block
-from services.portal.features.voting.counting_minutes import (
-    ballot_time,
-    build_counting_minutes,
-    describe_slips_issued,
-    remark_on_blank_votes,
-)
+from services.portal.papers.layout.names import join_names
+from services.portal.papers.layout.openings import cluster_document_opening
+from services.portal.papers.layout.signatures import person_with_signature, signature_block
 from services.reporting.queries.secret_ballots.secret_queries import registered_units
 from services.reporting.queries.secret_ballots.share_keepers import share_keepers
 from services.reporting.queries.voting.ballot_queries import ballot_summaries
@@ -44,7 +44,6 @@ from thidua.clock import parse_instant
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from services.portal.core.documents.document_data import DocumentData
     from services.portal.features.voting.counting_minutes import (
         CountingMinutes,
         KeyHolder,
@@ -52,6 +51,7 @@ if TYPE_CHECKING:
         SecretBox,
         WrittenOpinion,
     )
+    from services.portal.papers.layout.document_data import DocumentData
     from services.reporting.projections.conference.conferences import Conference
     from services.reporting.queries.voting.slips import SlipCount
 

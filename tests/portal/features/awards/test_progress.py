@@ -12,7 +12,7 @@ from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.queries.authority_work import count_pending_authority_tasks
 from tests.notifications.service import Service
-from tests.portal.features.documents.changed_year import (
+from tests.portal.papers.pages.changed_year import (
     CYCLE,
     PAPERS,
     YEAR,

@@ -7,8 +7,8 @@ import pytest
 from lxml import html
 from typer.testing import CliRunner
 
-from tests.portal.features.honours.example import publish
 from tests.portal.features.workspace.office import Office, new_cluster
+from tests.portal.staff_honours.example import publish
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
 from tests.support.fixed_date import START
 from thidua.cli.app import app

@@ -2,8 +2,8 @@
 
 import re
 
-from tests.portal.features.documents.changed_year import CYCLE, PAPERS, event, line_of, site_before
-from tests.portal.features.honours.example import words_of
+from tests.portal.papers.pages.changed_year import CYCLE, PAPERS, event, line_of, site_before
+from tests.portal.staff_honours.example import words_of
 
 SUM = "là tổng của các đơn vị"
 REPORT = line_of("report-submitted", unit="LCA", kind="yearly").data

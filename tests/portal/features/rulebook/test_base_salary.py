@@ -10,10 +10,10 @@ import pytest
 
 from services.portal.core.desk.tasks import available_tasks, task_name
 from services.portal.core.ledger.base_salary import latest_unrecorded_salary, unrecorded_salary
-from tests.portal.features.honours.example import DETAILS, Clerk, publish, rules, workbook
 from tests.portal.features.task_forms.award_decision import events as batch_events
 from tests.portal.features.workspace.office import CYCLE, new_cluster, text_of
 from tests.portal.features.workspace.year_end import DECIDED, FILE, YEAR, paper
+from tests.portal.staff_honours.example import DETAILS, Clerk, publish, rules, workbook
 from tests.portal.support.open_desk import AUTHORITY
 from tests.support.clock import LAST_YEAR, real_now
 from thidua.contracts import ballots as b

@@ -6,9 +6,8 @@ import pytest
 from docx import Document
 from openpyxl import load_workbook
 
-from services.portal.core.documents.blocks import Table
-from services.portal.features.importing.class_bands import read_classes
-from tests.portal.features.documents.filled_papers import papers_of
+from services.portal.importing.pages.class_bands import read_classes
+from services.portal.papers.layout.blocks import Table
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,
@@ -17,6 +16,7 @@ from tests.portal.features.workspace.office import (
     day,
     new_cluster,
 )
+from tests.portal.papers.pages.filled_papers import papers_of
 from tests.portal.support.imports import account_of, questions, read_criteria, read_scores
 from tests.portal.support.table_files import rows_of, xlsx
 

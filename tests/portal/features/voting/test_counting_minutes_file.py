@@ -10,8 +10,8 @@ import httpx
 import pytest
 
 from services.archive.store import SealedLog
-from services.portal.core.documents.packing import MEDIA
 from services.portal.features.voting.documents import record_number
+from services.portal.papers.layout.packing import MEDIA
 from services.reporting.queries.registry.body_names import DOTS
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.portal.support.html import Page

@@ -3,10 +3,10 @@
 import re
 from collections import Counter
 
-from services.portal.core.documents.document_data import DocumentData
 from services.portal.core.rendering.formatting import Formatter
 from services.portal.features.awards.proposal_documents import build_award_proposal_letter
 from services.portal.features.conference.minutes import conference_minutes
+from services.portal.papers.layout.document_data import DocumentData
 from services.reporting.queries.registry.body_names import SHORT_BLANK
 from tests.portal.features.workspace.office import CYCLE
 

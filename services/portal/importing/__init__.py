@@ -1,0 +1,1 @@
+"""The importer, which reads an office's own tables."""

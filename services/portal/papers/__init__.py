@@ -1,0 +1,1 @@
+"""The papers that the portal prints: minutes, decisions, lists and certificates."""
