@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import structlog
 
-from services.tools.servers.installer import InstallError, ensure_server
+from services.tools.installing.servers.installer import InstallError, ensure_server
 from tests.support.library_caches import install_caches
 from tests.support.paths import SEED, THREE
 from tests.support.seeds import configure_hypothesis
@@ -24,7 +24,7 @@ from thidua.refusals.fact_words import translate_fact
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.sandbox import Sandbox
 
 pytest_plugins = [
     "tests.support.server_fixtures",
@@ -137,8 +137,8 @@ def three_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
 
 
 def _play_scenario(scenario: Path, folder: Path) -> Iterator[Sandbox]:
-    from services.tools.scenarios.format import read_scenario  # noqa: PLC0415 - few tests need a whole system
-    from services.tools.scenarios.sandbox import sandbox  # noqa: PLC0415 - few tests need a whole system
+    from services.tools.demo.format import read_scenario  # noqa: PLC0415 - few tests need a whole system
+    from services.tools.demo.sandbox import sandbox  # noqa: PLC0415 - few tests need a whole system
 
     with sandbox(read_scenario(scenario), folder) as box:
         box.play()

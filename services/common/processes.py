@@ -25,7 +25,7 @@ APART: Final = {
 
 OPTIONAL: Final = {
     "notifications": "services.notifications.app:create_app",
-    "caretaker": "services.tools.caretaker.app:create_app",
+    "caretaker": "services.caretaker.app:create_app",
 }
 """The application factories of the processes that ``all`` leaves out, because nothing else needs them."""
 

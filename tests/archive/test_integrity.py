@@ -11,7 +11,7 @@ from structlog.testing import capture_logs
 from services.archive.integrity import IntegrityProblems
 from services.archive.restores import Restore, RestoreTracker
 from services.archive.table_check import check_tables
-from services.tools.operations.health.assessment import assess_health
+from services.caretaker.health.assessment import assess_health
 from tests.archive.watched_site import HOME, REASON, Site
 from tests.deploy.healthy_system import HOST, WELL
 from thidua.contracts.units import LogRestored

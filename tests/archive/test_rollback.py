@@ -10,8 +10,8 @@ from services.archive.acknowledgements import acknowledge, find_wrong_checkpoint
 from services.archive.check_results import check_result_from_report, read_checks, store_check
 from services.archive.integrity import RollbackSigns, read_integrity_problems
 from services.archive.restores import Restore, RestoreTracker
-from services.tools.operations.health.assessment import assess_health
-from services.tools.scenarios.sandbox import JUDGES
+from services.caretaker.health.assessment import assess_health
+from services.tools.demo.sandbox import JUDGES
 from tests.archive.watched_site import HOME, REASON, Site
 from tests.deploy.healthy_system import HOST, WELL
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN

@@ -17,7 +17,7 @@ from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.self_check import SelfCheckError, is_verification_due, verify_archive
 from services.archive.store import Archive, SealedLog
 from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
-from services.tools.operations.founding.new_log import (
+from services.tools.installing.new_log import (
     CHECKPOINT_KEY,
     load_or_create_key,
     plan_new_log,

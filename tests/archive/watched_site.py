@@ -7,6 +7,7 @@ from sqlalchemy import update
 
 from services.archive.check_results import VerificationRecord, store_check
 from services.archive.fingerprint_publishing import publish_fingerprints
+from services.caretaker.health.assessment import assess_health
 from services.reporting.engine.database import (
     live_generation,
     open_engine,
@@ -15,7 +16,6 @@ from services.reporting.engine.database import (
 )
 from services.reporting.projections.registry.units import authorities
 from services.reporting.projector.fingerprint import compute_fingerprints
-from services.tools.operations.health.assessment import assess_health
 from tests.deploy.healthy_system import HOST, WELL
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 

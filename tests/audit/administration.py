@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from services.tools.scenarios.rehearsal import NotJudgedError
+from services.tools.demo.rehearsal import NotJudgedError
 from tests.audit.dishonest import FUTURE_TYPE, ORIGIN, Sent, payload
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.audit.sealed import sealed
 from tests.support.paths import SEED
 from tests.support.played import played, with_lines

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from services.tools.operations.founding.new_log import plan_new_log
-from services.tools.scenarios.rehearsal import PureDoor
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.installing.new_log import plan_new_log
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from thidua.client.door_client import Publisher

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.archive.store import PUBLIC
-from services.tools.operations.founding.new_log import CHECKPOINT_KEY, load_or_create_key
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
+from services.tools.installing.new_log import CHECKPOINT_KEY, load_or_create_key
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.support.paths import SEED
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.sandbox import Sandbox
 
 
 @pytest.fixture(scope="session")

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from services.reporting.projector.fingerprint import projection_versions
 from services.reporting.projector.temporary_rebuilds import temporary_rebuild
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from thidua.atomic_files import write_whole
 from thidua.audit.verifying import Task, verify
 from thidua.tlog.kept_notes import KeptNotes

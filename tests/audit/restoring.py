@@ -6,7 +6,7 @@ from typing import Any
 
 import redis
 
-from services.tools.operations.recovery.restore_log import (
+from services.tools.restoring.steps.restore_log import (
     inspect_redis,
     restore,
     verify_for_restore,

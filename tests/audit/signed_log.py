@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.founding.new_log import plan_new_log
+from services.tools.installing.new_log import plan_new_log
 from thidua.client.door_client import Publisher
 from thidua.contracts.units import LogRestored
 from thidua.deciding.genesis import first_entries

@@ -7,7 +7,7 @@ import pytest
 
 from services.reporting.projections.log.entries import timeline
 from services.reporting.projector import fingerprint
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from services.units.domain.evidence import EventWithDocumentToSign
 from tests.support.paths import SEED
 from tests.support.played import played

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.tools.scenarios.rehearsal import NotJudgedError
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.rehearsal import NotJudgedError
+from services.tools.demo.sandbox import JUDGES
 from tests.audit.clock_ahead import ORIGIN, START, WRONG, ClockAhead, put_right
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import Rejudging

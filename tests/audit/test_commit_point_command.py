@@ -3,7 +3,7 @@
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.backup.commit_point_commands import app
+from services.tools.restoring.commit_point_commands import app
 from thidua.tlog.policy import write_policy
 
 

@@ -22,8 +22,8 @@ from services.archive.check_results import (
 )
 from services.archive.integrity import read_integrity_problems
 from services.tools.auditing.commands import explain_result
-from services.tools.caretaker import alert_commands
-from services.tools.operations.recovery.restore_log import verify_for_restore
+from services.tools.monitoring import alert_commands
+from services.tools.restoring.steps.restore_log import verify_for_restore
 from tests.audit.attacks import (
     ATTACKS,
     IN_TIME,

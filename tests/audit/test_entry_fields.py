@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.support.paths import SEED
 from tests.support.played import played
 from thidua.audit.authentic import NotAuthenticError

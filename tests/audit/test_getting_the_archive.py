@@ -13,8 +13,8 @@ from typer.testing import CliRunner
 
 from services.archive.snapshot import ArchiveSnapshot
 from services.archive.store import Archive
-from services.tools.operations.founding.new_log import write_genesis_record
-from services.tools.operations.log import log_commands
+from services.tools.installing.new_log import write_genesis_record
+from services.tools.running import log_commands
 from tests.audit.served_archive import site
 from tests.audit.zipped import repacked_zip, served_zip
 from thidua.audit.authentic import Authenticity

@@ -13,7 +13,7 @@ from random import Random
 
 import pytest
 
-from services.tools.scenarios.rehearsal import NotJudgedError
+from services.tools.demo.rehearsal import NotJudgedError
 from tests.audit.administration import BUILDERS, REASON, Office
 from tests.audit.both_verifiers import NO_DIFFERENCE, as_saved_by_a_browser, both_verifiers
 from tests.audit.dishonest import HonestYear, Operator, Sent, payload

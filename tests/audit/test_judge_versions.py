@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 from typer.testing import CliRunner
 
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import plan_sandbox_log
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.sandbox import plan_sandbox_log
 from tests.audit.sealed import sealed
 from tests.system.activation import SCENARIO, activated_at
 from thidua.cli.app import app

@@ -12,11 +12,11 @@ import redis
 from typer.testing import CliRunner
 
 from services.archive.store import PUBLIC
-from services.tools.operations.founding.new_log import RECORD
-from services.tools.operations.log.log_commands import app
-from services.tools.runtime.processes import System
-from services.tools.scenarios.results import write_trust_policy
-from services.tools.scenarios.sandbox import JUDGES, Sandbox
+from services.tools.demo.results import write_trust_policy
+from services.tools.demo.sandbox import JUDGES, Sandbox
+from services.tools.installing.new_log import RECORD
+from services.tools.running.log_commands import app
+from services.tools.running.runtime.processes import System
 from tests.audit.restoring import kept
 from tests.audit.restoring import restored as written
 from tests.support.servers import own_redis

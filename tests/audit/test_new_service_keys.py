@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.audit.both_verifiers import both_verifiers
 from tests.audit.copies import Copy
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload

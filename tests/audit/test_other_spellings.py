@@ -9,7 +9,7 @@ import pytest
 
 from services.door.recent_events import RecentEventCache
 from services.reporting.projector.temporary_rebuilds import temporary_rebuild
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.audit.sealed import sealed
 from tests.door.stack import THREE
 from tests.reporting.secret_ballot import counted, entries

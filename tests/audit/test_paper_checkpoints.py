@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.audit.attacks import declare_restore
 from tests.audit.both_verifiers import Report
 from tests.audit.dishonest import HonestYear, Operator, at

@@ -5,13 +5,13 @@ from random import Random
 
 import pytest
 
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.audit.administration import AUTHORITY, Office, new_key
 from tests.audit.attacks import declare_restore
 from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, at, payload
 from tests.audit.resending import before, play, publish, restore_to_before
-from tests.tools.serve.running import succeeded, thidua
+from tests.tools.running.serve.running import succeeded, thidua
 from thidua.audit.repair.comparison import SKIPPED, UNORDERED
 from thidua.audit.review import PublisherEvidence
 from thidua.audit.verdict import format_verdict

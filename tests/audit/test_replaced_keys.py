@@ -11,11 +11,11 @@ import pytest
 from services.archive import signer as archive_signer
 from services.archive.settings import ReportingSettings
 from services.archive.store import PUBLIC, ForeignArchiveError, SealedLog
-from services.tools.backup.backup_trust import trust_backup
-from services.tools.backup.destination import log_identifier
-from services.tools.operations.founding.founding_record import GenesisRecord
-from services.tools.operations.keys.log_key_trust import OutdatedKeysError
-from services.tools.operations.recovery import checkpoint_key_file
+from services.caretaker.backups.destination import log_identifier
+from services.common.installation.founding_record import GenesisRecord
+from services.tools.backing_up.backup_trust import trust_backup
+from services.tools.keys.files import checkpoint_key_file
+from services.tools.keys.files.log_key_trust import OutdatedKeysError
 from tests.audit.served_archive import site
 from tests.audit.signed_log import ORIGIN
 from tests.audit.stopped_host import Host, new_host

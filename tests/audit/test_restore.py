@@ -11,14 +11,14 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.tools.operations.founding.new_log import RECORD
-from services.tools.operations.log.log_commands import app
-from services.tools.operations.recovery.restore_log import (
+from services.tools.demo.sandbox import JUDGES
+from services.tools.installing.new_log import RECORD
+from services.tools.restoring.steps.restore_log import (
     NotRestoredError,
     inspect_redis,
     verify_for_restore,
 )
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.running.log_commands import app
 from tests.audit.restoring import NOW, N, kept, restored, run
 from thidua.audit.rejudging import Rejudging
 from thidua.log import read_entry

@@ -12,7 +12,7 @@ import pytest
 from typer.testing import CliRunner
 
 from services.reporting.projector.fingerprint import projection_versions
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from services.units.domain import JUDGE as UNITS
 from tests.support.languages import assert_only
 from thidua.audit import verifying

@@ -10,7 +10,7 @@ from pathlib import Path
 from statistics import quantiles
 from typing import Final, TypeVar
 
-from services.tools.runtime import processes
+from services.tools.running.runtime import processes
 from tests.bench.answering import answered
 from tests.bench.archives import archives_written
 from tests.bench.auditing import audited

@@ -9,9 +9,9 @@ from datetime import datetime, timedelta
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import sandbox
-from services.tools.scenarios.voters import SimulatedTrustees, Voters
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import sandbox
+from services.tools.demo.voters import SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
 from tests.ballots.year_2020 import UNITS
 from tests.bench.voting import ANSWERED_MS
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
-    from services.tools.scenarios.player import ScenarioPlayer
+    from services.tools.demo.player import ScenarioPlayer
     from tests.bench.figures import Report
     from thidua.contracts import EventData
 

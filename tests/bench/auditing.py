@@ -150,7 +150,7 @@ def rooted_by_pymerkle(entries: Sequence[bytes]) -> float:
     return time.perf_counter() - began
 
 
-_COMPILED: Final = "import thidua.cli.app, services.tools.scenarios.sandbox, services.reporting.projector.temporary_rebuilds"
+_COMPILED: Final = "import thidua.cli.app, services.tools.demo.sandbox, services.reporting.projector.temporary_rebuilds"
 """A script that compiles the verifier's modules, as they would be after an auditor's first run."""
 _MEASURED: Final = """
 import resource, subprocess, sys, time

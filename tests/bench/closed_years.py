@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 import psutil
 
 from services.portal.features.workspace.routes import TABS
-from services.tools.runtime.processes import ALL
+from services.tools.running.runtime.processes import ALL
 from tests.bench.long_logs import long_logs
 from tests.bench.measures import cpu_seconds
 from tests.bench.years import DESK, first_byte
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-    from services.tools.runtime.processes import System
+    from services.tools.running.runtime.processes import System
     from tests.bench.figures import Report
     from tests.bench.long_logs import LongLog
 

@@ -23,12 +23,12 @@ import httpx
 import psutil
 
 from services.portal.core.desk.request_context import ROOT
-from services.tools.runtime.processes import APART
-from services.tools.scenarios.player import KEY_REGISTERED
+from services.tools.demo.player import KEY_REGISTERED
+from services.tools.running.runtime.processes import APART
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import bench, cpu_seconds
 from tests.support.clock import unix_time
-from tests.tools.scenarios.many_units import year_of
+from tests.tools.demo.many_units import year_of
 from thidua.client.door_client import JOSE, DoorClient, Publisher
 from thidua.client.evidence import RequestStatement, say
 from thidua.clock import to_ms

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
     from pathlib import Path
 
-    from services.tools.runtime.processes import System
+    from services.tools.running.runtime.processes import System
     from tests.bench.figures import Report
     from tests.bench.load import Signed
     from tests.bench.measures import Bench

@@ -28,7 +28,7 @@ from tests.bench.serving import (
 )
 from tests.deploy.proxies import PROCESSES, nginx
 from tests.support.waiting import until
-from tests.tools.scenarios.many_units import year_of
+from tests.tools.demo.many_units import year_of
 from thidua.client.door_client import Publisher
 from thidua.contracts import ballots as b
 from thidua.signing import Algorithm, SigningKey
@@ -36,7 +36,7 @@ from thidua.signing import Algorithm, SigningKey
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
     from tests.bench.figures import Report
 
 VOTING_SECONDS: Final = 10

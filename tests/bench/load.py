@@ -19,8 +19,8 @@ from typing import Any, Final
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
-from services.tools.scenarios.format import Scenario, read_scenario
+from services.tools.demo.format import Scenario, read_scenario
+from services.tools.installing.new_log import plan_new_log, write_genesis_entries
 from services.units.domain import JUDGE as UNITS
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
@@ -35,7 +35,7 @@ from thidua_server.service.loop import BATCH, DecisionLoop, inbox_item
 from thidua_server.service.stream_reader import new_client
 
 ORIGIN: Final = "sandbox/bench"
-SEED: Final = Path(__file__).parents[2] / "services" / "tools" / "scenarios" / "border-2020.jsonl"
+SEED: Final = Path(__file__).parents[2] / "services" / "tools" / "demo" / "border-2020.jsonl"
 JUDGES: Final = (UNITS, BALLOTS, PLEDGES)
 UNTIL: Final = "2020-10-26"
 """The day on which the seed year's units start reporting; the load replaces everything from then on."""

@@ -19,7 +19,7 @@ import redis
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.live import Projector
 from services.reporting.projector.rebuild import BATCH_SIZE
-from services.tools.runtime.processes import ALL, System
+from services.tools.running.runtime.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer
 from thidua.log import Names
@@ -31,7 +31,7 @@ from thidua_server.service.stream_reader import new_client
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.tools.scenarios.format import Scenario
+    from services.tools.demo.format import Scenario
 
 DEADLINE: Final = 120.0
 LATENCY_RATE: Final = 200

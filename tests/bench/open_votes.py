@@ -6,10 +6,10 @@ import time
 from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots.domain import JUDGE
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import plan_sandbox_log
-from tests.tools.scenarios.many_units import year_of
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.sandbox import plan_sandbox_log
+from tests.tools.demo.many_units import year_of
 from thidua.contracts.ballots import VoteCast
 from thidua.deciding.batch import BatchDecider, InboxItem, Signer, read_item
 from thidua.deciding.log_index import ServiceState, recorded_event

@@ -25,7 +25,7 @@ from tests.bench.measures import bench, cpu_seconds
 from tests.bench.peer_stores import Eventsourcing, Intake, MessageDb, SentInPostgres, SentInSQLite
 from tests.bench.signatures import verification_us
 from tests.support.servers import own_postgres
-from tests.tools.scenarios.many_units import year_of
+from tests.tools.demo.many_units import year_of
 from thidua.contracts.envelope import read_envelope
 from thidua.garbage_collection import collect_seldom
 from thidua.signing import parse_jws

@@ -12,10 +12,10 @@ from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projector.fingerprint import is_built_by_this_release
 from services.reporting.projector.live import Projector
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import plan_sandbox_log
+from services.tools.demo.format import read_scenario
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.sandbox import plan_sandbox_log
 from tests.reporting.archives import archive_in
 from tests.support.paths import SEED
 from thidua.contracts.envelope import read_envelope
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.tools.scenarios.format import Line, Scenario
+    from services.tools.demo.format import Line, Scenario
     from thidua.client.door_client import Reply
     from thidua.deciding.genesis import Founding
 

@@ -13,18 +13,18 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.archive.store import Archive
-from services.tools.backup.bucket_copy import BackupBucket
-from services.tools.backup.manifest import ARCHIVE
-from services.tools.backup.retention import BackupName
-from services.tools.backup.rotation import KEPT_EXTRAS
-from services.tools.caretaker.backup_settings import BUCKET_URL
-from services.tools.caretaker.extra_rules import last_duration
-from services.tools.operations.founding.new_log import (
+from services.caretaker.backups.bucket_copy import BackupBucket
+from services.caretaker.backups.manifest import ARCHIVE
+from services.caretaker.backups.retention import BackupName
+from services.caretaker.backups.rotation import KEPT_EXTRAS
+from services.caretaker.backups.schedule.backup_settings import BUCKET_URL
+from services.caretaker.backups.schedule.extra_rules import last_duration
+from services.tools.installing.new_log import (
     CHECKPOINT_KEY,
     load_or_create_key,
     write_genesis_record,
 )
-from services.tools.serve.data_folder import DataFolder
+from services.tools.running.serve.data_folder import DataFolder
 from tests.bench.caretakers import run_as_operator, serving_with_backup
 from tests.bench.province import AUTHORITY, UNITS, play_province, province_scenario, unit_code
 from tests.bench.serving import let_run, site_url, tree_cpu_seconds
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from services.tools.scenarios.format import Scenario
+    from services.tools.demo.format import Scenario
     from tests.bench.caretakers import Installation
     from tests.bench.figures import Report
 

@@ -8,8 +8,8 @@ import random
 from typing import TYPE_CHECKING, Final
 
 from services.archive.store import SealedLog
+from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
 from services.door.evidence.store import FileUsageRecord, FolderStore, store_upload
-from services.tools.backup.evidence_copy import evidence_recorded_as_stored
 from tests.support.waiting import wait_until
 from thidua.clock import to_ms
 

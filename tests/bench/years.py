@@ -24,8 +24,8 @@ import redis
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import Archive, SealedLog
-from services.tools.operations.founding.new_log import CHECKPOINT_KEY
-from services.tools.runtime.processes import ALL
+from services.tools.installing.new_log import CHECKPOINT_KEY
+from services.tools.running.runtime.processes import ALL
 from tests.bench.archives import blocks
 from tests.bench.auditing import PROCESSES, timed
 from tests.bench.door import MOST_YEARS, post, requests
@@ -41,7 +41,7 @@ from thidua.tlog.policy import Policy, write_policy
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.runtime.processes import System
+    from services.tools.running.runtime.processes import System
     from tests.bench.figures import Report
     from tests.bench.measures import Bench
 

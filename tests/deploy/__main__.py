@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.deploy.door_key import prove_door_key
 from tests.deploy.first_event import prove_first_event
 from tests.deploy.first_hour import prove_first_hour

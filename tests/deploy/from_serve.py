@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from tests.deploy.proof import require
 from tests.deploy.stack import StackError
-from tests.tools.serve.running import IDENTITY, ORIGIN, Served, entry, succeeded
+from tests.tools.running.serve.running import IDENTITY, ORIGIN, Served, entry, succeeded
 
 if TYPE_CHECKING:
     from tests.deploy.stack import Stack
@@ -47,7 +47,7 @@ def prove_from_serve(stack: Stack, steps: Steps) -> None:
     with steps.step("the image refuses to download a server"):
         python = ("run", "--rm", "--no-deps", "--no-TTY", "--entrypoint", "python", "operator")
         try:
-            stack.compose(*python, "-m", "services.tools.servers")
+            stack.compose(*python, "-m", "services.tools.installing.servers")
         except StackError as error:
             require("downloads are disabled" in str(error), error)
         else:

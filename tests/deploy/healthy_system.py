@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from services.tools.operations.health.assessment import (
+from services.caretaker.health.assessment import (
     FOLLOWERS,
     PROCESSES,
     CaretakerStatus,
     HealthSnapshot,
 )
-from services.tools.operations.health.backup_marker import BackupMarker
-from services.tools.operations.health.backup_report import BackupReport
+from services.caretaker.health.backup_marker import BackupMarker
+from services.caretaker.health.backup_report import BackupReport
 
 DOOR: Final[dict[str, Any]] = {
     "position": 90,

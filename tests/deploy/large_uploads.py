@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Final
 import httpx
 
 from services.common.parser_runner import MEBIBYTE
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.demo.format import read_scenario
+from services.tools.demo.player import ScenarioPlayer
 from tests.deploy.proof import require
 from tests.deploy.stack import OURS, STORES
 from tests.door.evidence.files import pdf

@@ -49,7 +49,7 @@ NOT_RUN: Final = {
     "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
     "make -C ~/thidua server": "it is for thidua serve",
     "deploy/admin recover": "it asks a question; tests/deploy/lost_checkout.py runs it",
-    "thidua recover": "a command's name; tests/tools/recover runs it",
+    "thidua recover": "a command's name; tests/tools/restoring/recover runs it",
     "thidua log authority-keys": "a command's name",
     "thidua backups delete-series": "a command's name",
     "thidua backups try-folder": "a command's name",

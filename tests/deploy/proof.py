@@ -13,8 +13,8 @@ import httpx
 from services.portal.core.rendering.navigation import EVENT_CATALOGUE, HELP, REFUSAL_CATALOGUE
 from services.portal.features.help.guide_files import FOLDER, PICTURES
 from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
-from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.player import UNIT_REGISTERED, ScenarioPlayer
+from services.tools.demo.sandbox import JUDGES
 from tests.deploy.expected import differences
 from tests.deploy.stack import OURS, STORES, StackError, get, run
 from thidua.audit.rejudging import Rejudging
@@ -26,7 +26,7 @@ from thidua_server.service.embedded_redis import LOOPBACK
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.tools.scenarios.format import Scenario
+    from services.tools.demo.format import Scenario
     from tests.deploy.stack import Stack
     from tests.deploy.steps import Steps
     from thidua.log import Entry

@@ -20,7 +20,7 @@ from thidua.signing import SigningKey
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
-    from services.tools.scenarios.format import Setup
+    from services.tools.demo.format import Setup
 
 DEPLOY: Final = Path(__file__).parents[2] / "deploy"
 BACK_SECONDS: Final = 240.0

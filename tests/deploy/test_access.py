@@ -15,21 +15,21 @@ from redis.exceptions import NoPermissionError, ResponseError
 from redis.retry import Retry
 from typer.testing import CliRunner
 
+from services.common.installation.private_files import password_digest
+from services.common.installation.redis_connection import (
+    RedisUnavailableError,
+    UrlFileUnreadableError,
+)
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
-from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
-from services.tools.operations.provisioning.private_files import password_digest
-from services.tools.operations.provisioning.redis_users import (
+from services.tools.installing.new_log import plan_new_log, write_genesis_entries
+from services.tools.installing.provisioning.redis_users import (
     PUBLISHER,
     parse_acl_publishers,
     publisher_acl_rule,
 )
-from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
-from services.tools.operations.redis_access import AccessNotGrantedError, AclNotSavedError, app
-from services.tools.operations.stores.redis_connection import (
-    RedisUnavailableError,
-    UrlFileUnreadableError,
-)
+from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.keys.redis_access import AccessNotGrantedError, AclNotSavedError, app
 from tests.deploy.rights import known_rights
 from tests.door.direct import grant_direct_access, sign_appointment, wait_until_recorded
 from tests.door.stack import APPS, AUTHORITY, REAL, DoorStack, running_app

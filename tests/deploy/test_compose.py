@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 import yaml
 
+from services.caretaker.health.assessment import DECIDING, PROCESSES
+from services.common.installation.secret_mounts import SECRETS_BY_MOUNT
+from services.common.installation.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
 from services.reporting.engine.database import MAX_CONNECTIONS
-from services.tools.operations.health.assessment import DECIDING, PROCESSES
-from services.tools.operations.provisioning.secret_mounts import SECRETS_BY_MOUNT
-from services.tools.operations.stores.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
 from tests.deploy.stack import DEPLOY, variables
 
 DATA = "${THIDUA_DATA_FOLDER:-/var/lib/thidua/${COMPOSE_PROJECT_NAME}}"

@@ -11,14 +11,14 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.tools.operations.doctor import (
+from services.caretaker.health.assessment import PROCESSES
+from services.tools.monitoring.doctor import (
     BundleExistsError,
     build_support_bundle,
     doctor,
     redact_secrets,
     write_bundle,
 )
-from services.tools.operations.health.assessment import PROCESSES
 from tests.deploy.healthy_system import WELL
 from thidua.signing import Algorithm, SigningKey
 from thidua_server.service.embedded_redis import free_port

@@ -9,7 +9,7 @@ from threading import Thread
 import pytest
 from cryptography import x509
 
-from services.tools.operations.health.entry_points import (
+from services.caretaker.health.entry_points import (
     PROXY,
     SITE,
     entry_point_urls,

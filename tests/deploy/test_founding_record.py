@@ -7,18 +7,18 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.tools.operations.founding.founding_record import (
+from services.common.installation.founding_record import (
     GenesisRecord,
     RecordUnreadableError,
     has_example_domain,
 )
-from services.tools.operations.founding.new_log import CHECKPOINT_KEY, RECORD, load_or_create_key
-from services.tools.operations.log.log_commands import load_trust_policy
-from services.tools.operations.provisioning.secrets_folder import (
+from services.tools.installing.new_log import CHECKPOINT_KEY, RECORD, load_or_create_key
+from services.tools.installing.provisioning.secrets_folder import (
     LogNameMismatchError,
     PlaceholderLogNameError,
     check_log_name,
 )
+from services.tools.running.log_commands import load_trust_policy
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 

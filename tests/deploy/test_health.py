@@ -12,7 +12,7 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.tools.operations.health.assessment import (
+from services.caretaker.health.assessment import (
     DECIDING,
     FOLLOWERS,
     PROCESSES,
@@ -22,8 +22,8 @@ from services.tools.operations.health.assessment import (
     HealthSnapshot,
     assess_health,
 )
-from services.tools.operations.health.backup_report import BackupReport
-from services.tools.operations.status import (
+from services.caretaker.health.backup_report import BackupReport
+from services.tools.monitoring.status import (
     CARETAKER_STATUS,
     HealthPoller,
     format_report,

@@ -11,13 +11,13 @@ import pytest
 from typer.testing import CliRunner
 
 from services.__main__ import app
-from services.tools.operations.founding.new_log import write_genesis_record
-from services.tools.operations.provisioning.replication import (
+from services.tools.installing.new_log import write_genesis_record
+from services.tools.installing.provisioning.replication import (
     Hosts,
     derive_passwords,
     render_server_files,
 )
-from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, REPLICATION_MOUNT
+from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, REPLICATION_MOUNT
 from tests.deploy.stack import DEPLOY
 
 if TYPE_CHECKING:

@@ -10,9 +10,9 @@ import redis
 import typer
 from typer.testing import CliRunner
 
-from services.tools.operations.founding.new_log import RECORD
-from services.tools.operations.init import init
-from services.tools.setup.log_app import app as log_app
+from services.tools.installing.init import init
+from services.tools.installing.new_log import RECORD
+from services.tools.running.log_app import app as log_app
 from thidua_server.service.embedded_redis import free_port
 
 if TYPE_CHECKING:

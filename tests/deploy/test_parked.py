@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.operations.health.parked import ReportingUnavailableError
-from services.tools.operations.status import parked
+from services.tools.monitoring.parked import ReportingUnavailableError
+from services.tools.monitoring.status import parked
 from tests.support.loopback import listening
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 

@@ -14,16 +14,16 @@ import redis
 import redis.asyncio
 
 from services.common.access.mode import read_mode, store_mode
+from services.common.installation.private_files import password_digest
+from services.common.installation.retired_secrets import RetiredSecrets, hash_passwords
 from services.door.drafts import DraftStore, HandedOver
-from services.tools.operations.keys.retired_secrets import RetiredSecrets, hash_passwords
-from services.tools.operations.provisioning.private_files import password_digest
-from services.tools.operations.provisioning.redis_users import (
+from services.tools.installing.provisioning.redis_users import (
     ROLES,
     publisher_acl_rule,
     redis_write_permissions,
     subscriber_grants,
 )
-from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from tests.deploy.rights import known_rights
 from tests.support.servers import own_redis
 from thidua.log import Names

@@ -13,15 +13,15 @@ import yaml
 
 from services.archive.settings import ReportingSettings
 from services.ballots.page.routes import BallotsSettings
+from services.caretaker.alerts.settings import AlertSettings
+from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.door.app import DoorSettings
-from services.tools.backup.commands import backup
-from services.tools.caretaker.alert_settings import AlertSettings
-from services.tools.caretaker.backup_settings import BackupScheduleSettings
-from services.tools.operations.doctor import doctor
-from services.tools.operations.init import init
-from services.tools.operations.redis_access import grant
-from services.tools.operations.status import parked_list
-from services.tools.serve.commands import serve
+from services.tools.backing_up.backup_command import backup
+from services.tools.installing.init import init
+from services.tools.keys.redis_access import grant
+from services.tools.monitoring.doctor import doctor
+from services.tools.monitoring.status import parked_list
+from services.tools.running.serve.commands import serve
 from tests.deploy.stack import DEPLOY, IN_VOLUMES, variables
 from thidua.cli.terminal import LANGUAGE_VARIABLE
 from thidua_server.service.app import ServiceSettings

@@ -13,14 +13,14 @@ from cryptography import x509
 from sqlalchemy import create_engine, make_url, text
 from sqlalchemy.exc import OperationalError
 
-from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
-from services.tools.operations.stores.store_address import (
+from services.common.installation.store_address import (
     POSTGRES_EXAMPLE,
     REDIS_EXAMPLE,
     StoreAddressError,
     postgres_address,
     redis_address,
 )
+from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from tests.deploy.rights import known_rights
 from tests.support.certificates import AUTHORITY, PRIVATE, issued
 from tests.support.servers import own_redis

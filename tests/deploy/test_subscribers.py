@@ -19,8 +19,8 @@ from typer.testing import CliRunner
 from services.archive.event_streams import StreamPublisher
 from services.portal.core.log_watcher import LogWatcher
 from services.portal.features.feed.feed import add_feed
-from services.tools.operations import redis_access
-from services.tools.operations.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
+from services.tools.keys import redis_access
 from tests.archive.growing_log import adjustment, growing_log
 from tests.docs.markdown_pages import blocks
 from tests.reporting.entries import Entries, unit

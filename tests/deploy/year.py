@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import closing
 from typing import TYPE_CHECKING, Final
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.deploy.manual import BACKUP, FOLLOWING, LOST, TLS, TRIMMING, run_block, run_manual
 from tests.deploy.proof import (
     check_guards,
@@ -26,11 +26,11 @@ from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import format_instant
 
 if TYPE_CHECKING:
-    from services.tools.scenarios.format import Scenario
+    from services.tools.demo.format import Scenario
     from thidua.log import Entry
     from thidua.signing import SigningKey
 
-SEED: Final = DEPLOY.parent / "services" / "tools" / "scenarios" / "border-2020.jsonl"
+SEED: Final = DEPLOY.parent / "services" / "tools" / "demo" / "border-2020.jsonl"
 KILLED_SHORT: Final = ("units", "archive", "redis")
 KILLED: Final = (*OURS, *STORES, "units", "ballots")
 SCREEN: Final = ("exec", "--no-TTY", "archive", "thidua", "status", "--inside")

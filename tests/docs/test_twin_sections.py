@@ -5,7 +5,7 @@ from typing import get_args
 
 import pytest
 
-from services.tools.operations.health.problems import Kind
+from services.caretaker.health.problems import Kind
 from tests.docs.markdown_pages import ROOT, SPAN, text
 
 DOCS = ROOT / "docs"

@@ -18,8 +18,8 @@ from services.ballots.page.routes import BallotsSettings
 from services.door.app import DoorSettings
 from services.door.app import create_app as door_app
 from services.pledges.app import create_app as pledges_app
-from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
+from services.tools.installing.new_log import plan_new_log, write_genesis_entries
 from services.units.app import create_app as units_app
 from tests.support.servers import own_redis
 from tests.support.waiting import PATIENCE
@@ -36,11 +36,11 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from datetime import datetime
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
     from thidua.deciding.genesis import Founding
     from thidua_server.service.embedded_redis import RedisServer
 
-THREE: Final = Path(__file__).parents[1] / "tools" / "scenarios" / "three-2023.jsonl"
+THREE: Final = Path(__file__).parents[1] / "tools" / "demo" / "three-2023.jsonl"
 UNTIL: Final = "thidua.units.cross-check-planned.v1"
 AUTHORITY: Final = "BNV"
 CYCLE: Final = "BNV/KHOI-3/2023"

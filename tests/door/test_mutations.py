@@ -25,7 +25,7 @@ from services.door.admission import (
 )
 from services.door.requests import check_idempotency_key, read_preferred_wait, read_tokens
 from services.door.responses import error_response
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.door.stack import THREE
 from thidua.client.receipts import RECEIPT_TYP, parse_receipt
 from thidua.contracts.envelope import Envelope, EnvelopeError, FormError

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from redis import ResponseError
 
-from services.tools.operations.provisioning.replication import PRIMARY_NAME
+from services.tools.installing.provisioning.replication import PRIMARY_NAME
 from tests.failover.checker import logged_event
 from tests.failover.installation import FailedError
 from tests.failover.network import OUTSIDE

@@ -20,13 +20,13 @@ from redis.retry import Retry
 
 from services.__main__ import PORTS
 from services.archive.store import SealedLog
-from services.tools.operations.provisioning.replication import (
+from services.tools.installing.provisioning.replication import (
     REDIS_PORT,
     SENTINEL_PORT,
     SENTINEL_USER,
 )
-from services.tools.operations.provisioning.secrets_folder import FOUNDING, REPLICATION_MOUNT
-from services.tools.runtime.forking import FORK_SERVER, ForkedProcess
+from services.tools.installing.provisioning.secrets_folder import FOUNDING, REPLICATION_MOUNT
+from services.tools.running.runtime.forking import FORK_SERVER, ForkedProcess
 from thidua.log import Names
 
 if TYPE_CHECKING:

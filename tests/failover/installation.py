@@ -18,20 +18,20 @@ from typing import TYPE_CHECKING
 
 from redis import RedisError
 
-from services.tools.operations.founding.new_log import (
+from services.common.installation.private_files import new_password, password_digest
+from services.common.installation.store_address import redis_address
+from services.tools.installing.new_log import (
     plan_new_log,
     write_genesis_entries,
     write_genesis_record,
 )
-from services.tools.operations.provisioning.private_files import new_password, password_digest
-from services.tools.operations.provisioning.redis_users import render_redis_acl
-from services.tools.operations.provisioning.replication import PRIMARY_NAME, REDIS_PORT, Hosts
-from services.tools.operations.provisioning.secrets_folder import (
+from services.tools.installing.provisioning.redis_users import render_redis_acl
+from services.tools.installing.provisioning.replication import PRIMARY_NAME, REDIS_PORT, Hosts
+from services.tools.installing.provisioning.secrets_folder import (
     ACCESS_LIST,
     FOUNDING,
     SecretsFolder,
 )
-from services.tools.operations.stores.store_address import redis_address
 from tests.failover.hosts import Host
 from tests.failover.network import OUTSIDE, Node, create_bridge
 from tests.support.clock import real_now

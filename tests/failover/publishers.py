@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from redis import RedisError
 
-from services.tools.operations.provisioning.redis_users import PUBLISHER
-from services.tools.operations.provisioning.replication import REDIS_PORT
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
+from services.tools.installing.provisioning.redis_users import PUBLISHER
+from services.tools.installing.provisioning.replication import REDIS_PORT
 from tests.failover.checker import Acknowledgement
 from tests.failover.installation import AUTHORITY, ORIGIN, STREAM_PUBLISHER, FailedError
 from tests.support.clock import LAST_YEAR
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from tests.failover.hosts import Host
     from tests.failover.installation import Installation
 
-SCENARIO = Path(__file__).parents[1] / "tools" / "scenarios" / "three-2023.jsonl"
+SCENARIO = Path(__file__).parents[1] / "tools" / "demo" / "three-2023.jsonl"
 YEAR = LAST_YEAR
 CYCLE = f"{AUTHORITY}/KHOI-3/{YEAR}"
 WAIT_SECONDS = 2

@@ -12,7 +12,7 @@ from redis import RedisError
 
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
-from services.tools.operations.founding.new_log import POLICY_FILE
+from services.tools.installing.new_log import POLICY_FILE
 from tests.failover.checker import SignedRoot, find_violations, longest_pause
 from tests.failover.faults import FAULTS, Round
 from tests.failover.installation import FailedError, run_command

@@ -28,7 +28,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.deploy.steps import Steps
 from tests.faults.cases import CASES
 from tests.faults.long_form import play_round
@@ -41,9 +41,7 @@ if TYPE_CHECKING:
     from tests.faults.running import Result
     from tests.faults.tape import Tape
 
-SEED_YEAR: Final = (
-    Path(__file__).parents[2] / "services" / "tools" / "scenarios" / "border-2020.jsonl"
-)
+SEED_YEAR: Final = Path(__file__).parents[2] / "services" / "tools" / "demo" / "border-2020.jsonl"
 HEAD: Final = ("case", "kills", "entries", "lost", "doubled", "other", "order", "read models", "s")
 WIDTHS: Final = (10, 6, 8, 6, 8, 6, 6, 12, 7)
 SHOWN: Final = 8

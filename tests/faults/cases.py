@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import redis
 
-from services.tools.runtime.processes import ALL
+from services.tools.running.runtime.processes import ALL
 from tests.faults.running import (
     Result,
     Run,
@@ -35,8 +35,8 @@ from thidua_server.service.http_server import STOP_SECONDS
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.tools.runtime.processes import System
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.sandbox import Sandbox
+    from services.tools.running.runtime.processes import System
     from tests.faults.tape import Tape
 
 LATE_SECONDS: Final = 1.0

@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from services.tools.scenarios.player import CatchUpTimeoutError, ScenarioPlayer
-from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
+from services.tools.demo.player import CatchUpTimeoutError, ScenarioPlayer
+from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from tests.deploy.stack import OURS, STORES, Stack, StackError
 from tests.faults.comparing import Year, difference, not_served, read_models
 from tests.faults.containers import ENGINE_RESTART, PAUSE, Containers

@@ -15,7 +15,7 @@ import redis
 
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
-from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.demo.player import ScenarioPlayer
 from tests.faults.comparing import Difference, Year, difference, read_models
 from tests.faults.tape import PATIENCE, outcome, play, system
 from thidua.audit.authentic import NotAuthenticError
@@ -30,8 +30,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
-    from services.tools.runtime.processes import System
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.sandbox import Sandbox
+    from services.tools.running.runtime.processes import System
     from tests.faults.tape import Tape
 
 ALARMS: Final = ("error", "critical")

@@ -10,10 +10,10 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.operations.founding.new_log import write_genesis_entries
-from services.tools.runtime.processes import ALL, System
-from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
-from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
+from services.tools.demo.player import UNIT_REGISTERED, ScenarioPlayer
+from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
+from services.tools.installing.new_log import write_genesis_entries
+from services.tools.running.runtime.processes import ALL, System
 from tests.faults.comparing import Year, read_models
 from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher, Reply
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
-    from services.tools.scenarios.format import Scenario
+    from services.tools.demo.format import Scenario
     from thidua.log import Entry
 
 PATIENCE: Final = 180.0

@@ -14,10 +14,10 @@ from standardwebhooks import Webhook
 from services.archive.store import SealedLog
 from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
-from services.tools.operations.provisioning.redis_users import render_redis_acl
-from services.tools.runtime.processes import NOTIFICATIONS
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import sandbox
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import sandbox
+from services.tools.installing.provisioning.redis_users import render_redis_acl
+from services.tools.running.runtime.processes import NOTIFICATIONS
 from tests.deploy.rights import known_rights
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, webhook_receiver
 from tests.reporting.year import UNITS
@@ -97,7 +97,7 @@ def compose_user(tmp_path, monkeypatch):
     lines = [" ".join(["user", *known_rights(line)]) for line in acl]
     users.write_text("\n".join(["user default on nopass ~* &* +@all", *lines, ""]))
     monkeypatch.setattr(
-        "services.tools.scenarios.sandbox.RedisServer",
+        "services.tools.demo.sandbox.RedisServer",
         lambda folder: RedisServer(folder, settings={"aclfile": str(users)}),
     )
 

@@ -15,7 +15,7 @@ from services.notifications.endpoints import EndpointWorker
 from services.notifications.report import EndpointReport, delivery_report
 from services.notifications.settings import Endpoint
 from services.notifications.webhook import new_client
-from services.tools.operations.notifications import app as command
+from services.tools.monitoring.notifications import app as command
 from tests.notifications.receivers import SECRET, webhook_receiver
 from tests.reporting.entries import MINISTRY
 from tests.support.clock import real_now

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from playwright.sync_api import sync_playwright
 
 from services.portal.features.help.guide_files import PICTURES
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk, Seated
 from tests.portal.screenshots import CYCLE, DESK, is_event, open_page
 from tests.portal.support.open_desk import AUTHORITY

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page, Playwright
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 CYCLE: Final = f"{AUTHORITY}/BGPB/2020"
 DESK: Final = "/ban-lam-viec"

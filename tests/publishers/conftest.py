@@ -6,8 +6,8 @@ import pytest
 import redis
 from cryptography.hazmat.primitives import serialization
 
-from services.tools.operations.provisioning.private_files import password_digest
-from services.tools.operations.provisioning.redis_users import PUBLISHER, publisher_acl_rule
+from services.common.installation.private_files import password_digest
+from services.tools.installing.provisioning.redis_users import PUBLISHER, publisher_acl_rule
 from tests.publishers.samples import SAMPLES, Running
 from tests.system.one_unit import ORIGIN, one_unit
 from thidua.signing import Algorithm, SigningKey

@@ -6,8 +6,8 @@ import asyncio
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
-from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
-from services.tools.runtime.processes import System
+from services.tools.installing.new_log import plan_new_log, write_genesis_entries
+from services.tools.running.runtime.processes import System
 from tests.faults.running import becomes_ready
 from tests.support.clock import real_now
 from thidua.clock import to_ms

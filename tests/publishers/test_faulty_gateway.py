@@ -19,9 +19,9 @@ from typing import NamedTuple
 import pytest
 
 from services.archive.store import PUBLIC
-from services.tools.operations.founding.founding_record import GenesisRecord
-from services.tools.operations.founding.new_log import RECORD
-from services.tools.runtime.proxy import serve_proxy
+from services.common.installation.founding_record import GenesisRecord
+from services.tools.installing.new_log import RECORD
+from services.tools.running.runtime.proxy import serve_proxy
 from tests.door.evidence.files import PDF
 from tests.publishers.gateway import (
     FAULTS,

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.tools.scenarios.log_reading import read_entries
+from services.tools.demo.log_reading import read_entries
 from tests.publishers.line import Line, bad_line
 from tests.publishers.running import running_log
 from tests.publishers.sender import AUTHORITY, code
@@ -26,7 +26,7 @@ from thidua.deciding.log_index import recorded_event
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.runtime.processes import System
+    from services.tools.running.runtime.processes import System
     from thidua.log import Entry
 
 pytestmark = pytest.mark.system

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.log_reading import read_entries
+from services.tools.demo.format import read_scenario
+from services.tools.demo.log_reading import read_entries
 from tests.publishers.running import running_log
 from tests.support.paths import PUBLISHING_PAGE, SEED
 from thidua.client.door_client import DoorClient, Publisher
@@ -24,7 +24,7 @@ from thidua_server.service.embedded_redis import free_port
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.runtime.processes import System
+    from services.tools.running.runtime.processes import System
 
 ORIGIN: Final = "so.example.vn/p0"
 AUTHORITY: Final = "BVHTTDL"

@@ -4,7 +4,7 @@ from contextlib import contextmanager
 
 import httpx
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.support.paths import SEED
 from tests.support.waiting import wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit

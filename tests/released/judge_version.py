@@ -15,7 +15,7 @@ REPOSITORY = Path(__file__).parents[2]
 COMMAND = "make judge-version"
 CHANGES_FILE = "shared/thidua/deciding/judge_versions.py"
 VERSIONED_FILES = ("pyproject.toml", "shared/pyproject.toml", "deploy/Dockerfile")
-SCENARIOS = "services/tools/scenarios/*.jsonl"
+SCENARIOS = "services/tools/demo/*.jsonl"
 
 
 def open_judge_version(root: Path) -> int:

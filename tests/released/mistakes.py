@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
 from thidua.deciding.batch import InboxItem, read_item
@@ -14,7 +14,7 @@ from thidua.signing import parse_jws
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.scenarios.format import Line, Scenario
+    from services.tools.demo.format import Line, Scenario
     from thidua.client.door_client import Reply
     from thidua.deciding.genesis import Founding
 

@@ -20,9 +20,9 @@ import typer
 from typer.main import get_command
 
 from services import __main__ as processes
+from services.caretaker.alerts.settings import AlertSettings
+from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.common.processes import FACTORIES
-from services.tools.caretaker.alert_settings import AlertSettings
-from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from tests.released.library import library
 from tests.released.listings import write_listing
 from thidua.cli.app import app as thidua

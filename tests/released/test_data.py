@@ -13,9 +13,9 @@ import pytest
 from typer.testing import CliRunner
 
 from services.common.access.mode import read_mode
-from services.tools.operations.log.log_commands import app
-from services.tools.runtime.processes import System
-from services.tools.runtime.proxy import serve_proxy
+from services.tools.running.log_commands import app
+from services.tools.running.runtime.processes import System
+from services.tools.running.runtime.proxy import serve_proxy
 from tests.released.breaks import covers
 from tests.released.drafts import request_draft
 from tests.released.links import media_type
@@ -24,7 +24,7 @@ from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
 from tests.support.clock import real_now
 from tests.support.servers import own_redis, redis_binary
 from tests.support.waiting import wait_until
-from tests.tools.backup.houses import restored
+from tests.tools.backing_up.houses import restored
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.identity import read_key
 from thidua.client.outbox import Outbox, State

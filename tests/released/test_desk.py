@@ -10,7 +10,7 @@ import pytest
 from lxml import html
 
 from services.portal.core.workspace.draft import parse_draft
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.portal.features.workspace.office import Office, text_of
 from tests.portal.staff_honours.example import DECIDED, Clerk, edited, publish, serials, words_of
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN

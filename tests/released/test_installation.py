@@ -12,11 +12,11 @@ from services.common.access.mode import read_mode
 from services.notifications.letters import Site
 from services.notifications.outbox import Outbox
 from services.notifications.store import Store, addresses, endpoints, mails
-from services.tools.backup.commit_point_commands import app as commit_point_commands
+from services.tools.restoring.commit_point_commands import app as commit_point_commands
 from tests.released.opened import releases_with, unpacked
 from tests.support.servers import own_redis
-from tests.tools.backup.houses import RUN, restored
-from tests.tools.serve.running import Served
+from tests.tools.backing_up.houses import RUN, restored
+from tests.tools.running.serve.running import Served
 from thidua.clock import from_ms
 
 WITHOUT_STORED_MODE = "0.3.0"

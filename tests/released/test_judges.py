@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import JUDGES
 from tests.released.opened import JUDGE_VERSIONS, releases_with, unpacked
 from tests.support.played import played
 from thidua.audit.rejudging import NotFollowingError, Rejudging

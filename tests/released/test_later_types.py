@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.shared.contracts.schemas import GOLDEN
 from tests.support.paths import THREE
 from tests.support.played import play

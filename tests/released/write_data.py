@@ -22,12 +22,12 @@ import httpx
 import redis
 from typer.testing import CliRunner
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.results import write_trust_policy
-from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log, sandbox
-from services.tools.scenarios.secret_ballots import with_secret_ballots
-from services.tools.vault.commands import app as vault_commands
-from services.tools.vault.store import Vault
+from services.common.vault import Vault
+from services.tools.demo.format import read_scenario
+from services.tools.demo.results import write_trust_policy
+from services.tools.demo.sandbox import Sandbox, plan_sandbox_log, sandbox
+from services.tools.demo.secret_ballots import with_secret_ballots
+from services.tools.running.vault_commands import app as vault_commands
 from tests.audit.persons import REFS, row
 from tests.audit.sealed import sealed
 from tests.door.evidence.files import pdf
@@ -46,7 +46,7 @@ from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
 from tests.shared.voting.making import chance
 from tests.support.paths import SEED
-from tests.tools.backup.houses import at_rest, create_installation
+from tests.tools.backing_up.houses import at_rest, create_installation
 from thidua.cli.app import app as commands
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.outbox import Outbox

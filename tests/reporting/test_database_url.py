@@ -5,9 +5,9 @@ from sqlalchemy import make_url, text
 from sqlalchemy.exc import ArgumentError
 
 from services.common.database_url import parse_database_url
+from services.common.installation.store_address import postgres_address
+from services.common.vault import Vault
 from services.reporting.engine.database import open_engine
-from services.tools.operations.stores.store_address import postgres_address
-from services.tools.vault.store import Vault
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 
 

@@ -7,8 +7,8 @@ from datetime import timedelta
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from services.tools.scenarios.demo import SEED
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.command import SEED
+from services.tools.demo.format import read_scenario
 from tests.support.story import local
 from thidua.clock import local_day
 from thidua.contracts import recording as r
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 CYCLE: Final = "BVHTTDL/BGPB/2020"
 AUTHORITY: Final = "BVHTTDL"

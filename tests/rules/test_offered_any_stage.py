@@ -10,7 +10,7 @@ import pytest
 from tests.rules.disturbed_year import Cluster
 from tests.rules.whole_year import STAGES
 from tests.support.seeds import seeds
-from tests.tools.scenarios.going_by import is_it
+from tests.tools.demo.going_by import is_it
 from tests.units import year_2020 as year
 from thidua.contracts import Scope, service_of, upcast
 from thidua.contracts.units import CrossCheckPlanned

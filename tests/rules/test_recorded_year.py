@@ -7,11 +7,11 @@ from datetime import date
 
 import pytest
 
-from services.tools.scenarios.demo import SEED
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
+from services.tools.demo.command import SEED
+from services.tools.demo.format import read_scenario
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from tests.rules.recorded_year import AUTHORITY, CYCLE, ENTERED, recorded_year
 from tests.support.played import played
 from thidua.contracts import ballots as b

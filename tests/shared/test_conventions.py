@@ -52,8 +52,8 @@ ALWAYS_BOTH_LANGUAGES = (
     "services/reporting/log_process.py",
     # Files, alerts and statements, whose reader has chosen no language.
     "services/tools/auditing/exporting.py",
-    "services/tools/caretaker/alert_message.py",
-    "services/tools/serve/systemd.py",
+    "services/caretaker/alerts/message.py",
+    "services/tools/running/serve/systemd.py",
     "shared/thidua/voting/setup.py",
     "shared/thidua/refusals/fact_steps.py",
 )
@@ -236,7 +236,7 @@ def test_the_first_judge_version_of_every_rule_is_named_in_one_module() -> None:
             # The pattern is too slow to try on every line.
             if "version" in line or "judge" in line:
                 assert not COMPARES_JUDGE_VERSION_WITH_NUMBER.search(line), place(path)
-        assert path.name == "_rule_versions.py" or not defines_one.search(text), place(path)
+        assert path.name == "rule_versions.py" or not defines_one.search(text), place(path)
 
 
 @pytest.mark.parametrize("service", SERVICES)

@@ -6,7 +6,7 @@ import tracemalloc
 import pytest
 
 from services.tools.auditing.papers import read_details
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from thidua.audit.disclosed import bring
 from thidua.audit.verifying import policy_in
 from thidua.cli.custody import read_document

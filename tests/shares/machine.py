@@ -12,20 +12,20 @@ import httpx
 import pytest
 import yaml
 
-from services.tools.caretaker.backup_folder import BackupFolder
-from services.tools.operations.provisioning.secrets_folder import APPLICATION_UID
-from services.tools.serve.data_folder import DataFolder
-from services.tools.serve.settings import operator_environment
+from services.caretaker.backups.schedule.backup_folder import BackupFolder
+from services.tools.installing.provisioning.secrets_folder import APPLICATION_UID
+from services.tools.running.serve.data_folder import DataFolder
+from services.tools.running.serve.settings import operator_environment
 from tests.support.paths import ROOT
 from tests.support.waiting import PATIENCE
-from tests.tools.serve import running
-from tests.tools.serve.running import Served
+from tests.tools.running.serve import running
+from tests.tools.running.serve.running import Served
 
 LAYOUTS = ("serve", "compose")
 PROGRAM = running.THIDUA
 PREPARE = """
 import pathlib, sys
-from services.tools.operations.provisioning.secrets_folder import prepare_application_folder
+from services.tools.installing.provisioning.secrets_folder import prepare_application_folder
 try:
     prepare_application_folder(pathlib.Path(sys.argv[1]))
 except OSError as error:

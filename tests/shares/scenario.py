@@ -7,13 +7,13 @@ from datetime import timedelta
 
 import pytest
 
-from services.tools.backup.newer_backups import describe_newer_backup
-from services.tools.backup.retention import BackupName
-from services.tools.caretaker.backup_state import WORK_FOLDER
+from services.caretaker.backups.retention import BackupName
+from services.caretaker.backups.schedule.backup_state import WORK_FOLDER
+from services.tools.restoring.steps.newer_backups import describe_newer_backup
 from tests.notifications.receivers import webhook_receiver
 from tests.support import waiting
-from tests.tools.serve.recovery import record_new_unit, root_publisher
-from tests.tools.serve.running import IDENTITY, Served, entry, succeeded
+from tests.tools.running.serve.recovery import record_new_unit, root_publisher
+from tests.tools.running.serve.running import IDENTITY, Served, entry, succeeded
 
 BACKUPS = 5
 ALERT_SECONDS = 300

@@ -17,9 +17,9 @@ from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.site import add_site
 from services.reporting.engine.database import open_engine
 from services.reporting.queries.secret_ballots.secret_queries import find_secret_election
-from services.tools.scenarios.format import Line
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.secret_ballots import SimulatedVotingClients
+from services.tools.demo.format import Line
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.secret_ballots import SimulatedVotingClients
 from tests.support.empty_read_models import start_projector
 from tests.units.any_events import withdrawal_of
 from thidua.audit.authentic import Authenticity

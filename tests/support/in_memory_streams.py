@@ -8,7 +8,7 @@ from faststream.redis.parser import BinaryMessageFormatV1
 from pydantic import SecretStr
 
 from services.ballots.page.routes import BallotsSettings
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.support.memory_log import MemoryLog
 from tests.support.paths import THREE
 from tests.support.played import play, with_lines

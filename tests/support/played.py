@@ -8,10 +8,10 @@ import os
 from dataclasses import dataclass, replace
 from itertools import takewhile
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import plan_sandbox_log
+from services.tools.demo.format import read_scenario
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.sandbox import plan_sandbox_log
 
 
 class ResumedDoor(PureDoor):

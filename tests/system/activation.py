@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from services.tools.scenarios.format import Line, Scenario, read_scenario
+from services.tools.demo.format import Line, Scenario, read_scenario
 from tests.support.paths import SEED
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.units import JudgeActivatedV2

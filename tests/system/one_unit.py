@@ -7,8 +7,8 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
-from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
-from services.tools.runtime.processes import System
+from services.tools.installing.new_log import plan_new_log, write_genesis_entries
+from services.tools.running.runtime.processes import System
 from tests.support.clock import real_now
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import to_ms

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.support.paths import THREE
 from tests.support.played import with_lines
 from tests.system.services_on import services_on

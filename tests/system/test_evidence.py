@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from typer.testing import CliRunner
 
-from services.tools.scenarios.sandbox import Sandbox, sandbox
+from services.tools.demo.sandbox import Sandbox, sandbox
 from tests.support.waiting import PATIENCE, wait_until
 from tests.system.three_units import until
 from thidua.cli.app import app

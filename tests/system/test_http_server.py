@@ -15,8 +15,8 @@ import pytest
 import redis
 from uvicorn.config import STARTUP_FAILURE
 
-from services.tools.runtime.processes import ALL
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
+from services.tools.running.runtime.processes import ALL
 from tests.faults.running import OK, readiness
 from tests.faults.tape import initialise_log, system
 from tests.support.paths import THREE
@@ -28,7 +28,7 @@ from thidua_server.service.http_server import LAST_SECONDS, NOT_IN_TIME, STOP_SE
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.sandbox import Sandbox
     from thidua.client.door_client import Reply
 
 pytestmark = pytest.mark.system

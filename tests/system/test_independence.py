@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.sandbox import sandbox
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.sandbox import sandbox
 from tests.support.waiting import judged
 from tests.system.three_units import says, until
 from thidua.client.door_client import DoorClient, Reply
@@ -16,7 +16,7 @@ from thidua.clock import parse_rfc3339
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.system
 

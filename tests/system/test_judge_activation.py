@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.scenarios.format import Scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
+from services.tools.demo.format import Scenario
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
 from tests.system.activation import SCENARIO, activated_at
 from thidua.audit.rejudging import Rejudging
 from thidua.contracts import SERVICES

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.tools.runtime.processes import System
+from services.tools.running.runtime.processes import System
 from thidua_server.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:

@@ -14,9 +14,9 @@ import pytest_asyncio
 from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
+from services.caretaker.health.assessment import assess_health
 from services.combined.app import create_app as reporting_app
-from services.tools.operations.health.assessment import assess_health
-from services.tools.operations.status import (
+from services.tools.monitoring.status import (
     HealthPoller,
     format_report,
     parse_metrics,
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from pathlib import Path
 
-    from services.tools.operations.health.assessment import Figures, HealthSnapshot
+    from services.caretaker.health.assessment import Figures, HealthSnapshot
 
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.real_clock]

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.operations.founding.new_log import plan_new_log, write_genesis_entries
-from services.tools.runtime.processes import System
+from services.tools.installing.new_log import plan_new_log, write_genesis_entries
+from services.tools.running.runtime.processes import System
 from tests.support.clock import real_now, this_year
 from tests.support.waiting import judged, wait_until
 from thidua.client.door_client import DoorClient, Publisher, Reply

@@ -21,9 +21,9 @@ import httpx
 import pytest
 import redis
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import Sandbox, sandbox
-from services.tools.scenarios.secret_ballots import (
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import Sandbox, sandbox
+from services.tools.demo.secret_ballots import (
     SimulatedVotingClients,
     voting_questions_by_topic,
     with_secret_ballots,
@@ -32,7 +32,7 @@ from tests.ballots.clients.people import CommandResult, Person
 from tests.ballots.clients.town import done
 from tests.support.paths import SEED
 from tests.system.searching import TRACES, Seen, receiving, seen_in
-from tests.tools.backup.houses import create_installation
+from tests.tools.backing_up.houses import create_installation
 from thidua.audit.secret_ballots import archives_in, hold_archives
 from thidua.client.access import read_token_digest
 from thidua.client.client_proof import ClientProof
@@ -45,7 +45,7 @@ from thidua.voting.verifying import verify_archive
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 pytestmark = [pytest.mark.system, pytest.mark.timeout(900)]
 

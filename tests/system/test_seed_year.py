@@ -8,9 +8,9 @@ import pytest
 
 from services.reporting.engine.database import open_engine
 from services.reporting.queries.outcome import read_cycle_outcome
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.results import describe_outcome
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.format import read_scenario
+from services.tools.demo.results import describe_outcome
+from services.tools.demo.sandbox import JUDGES
 from tests.support.empty_read_models import start_projector
 from tests.support.paths import SEED
 from tests.support.played import played
@@ -22,7 +22,7 @@ from thidua.log import Entry, read_entry
 from thidua.signing import Algorithm, SigningKey
 
 if TYPE_CHECKING:
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.sandbox import Sandbox
     from thidua.deciding.genesis import Founding
 
 Log = tuple["Founding", list[tuple[int, bytes]]]

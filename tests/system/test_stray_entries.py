@@ -10,9 +10,9 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.tools.operations.health.assessment import HealthSnapshot, assess_health
-from services.tools.operations.log.log_commands import app
-from services.tools.scenarios.log_reading import read_entries
+from services.caretaker.health.assessment import HealthSnapshot, assess_health
+from services.tools.demo.log_reading import read_entries
+from services.tools.running.log_commands import app
 from tests.docs.markdown_pages import ROOT, text
 from tests.support.waiting import judged, wait_until
 from tests.system.one_unit import AUTHORITY, ORIGIN, OneUnit, one_unit

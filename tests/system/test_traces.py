@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.door.traces import VOTE_TYPES
-from services.tools.operations.founding.new_log import write_genesis_entries
-from services.tools.runtime.processes import APART, System
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
+from services.tools.installing.new_log import write_genesis_entries
+from services.tools.running.runtime.processes import APART, System
 from tests.support.paths import THREE
 from tests.system.collector import Collector, Span, a_collector
 from thidua.client.door_client import DoorClient

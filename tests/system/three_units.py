@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from services.tools.scenarios.format import Scenario, read_scenario
+from services.tools.demo.format import Scenario, read_scenario
 from tests.support.paths import THREE
 
 

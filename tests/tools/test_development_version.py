@@ -7,8 +7,8 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
-from services.tools.backup.upgrading import upgrade
-from services.tools.setup.form import setup_app
+from services.tools.installing.setup.form import setup_app
+from services.tools.installing.upgrading import upgrade
 from tests.portal.features.workspace.office import new_cluster
 from tests.portal.support.open_desk import AUTHORITY
 from thidua.client.invitation_link import InvitationLink

@@ -2,9 +2,9 @@
 
 import pytest
 
-from services.tools.backup.upgrading import _upgrade_report
-from services.tools.operations.health.assessment import HealthSnapshot, assess_health
-from services.tools.operations.status import format_report
+from services.caretaker.health.assessment import HealthSnapshot, assess_health
+from services.tools.installing.upgrading import _upgrade_report
+from services.tools.monitoring.status import format_report
 from thidua.deciding.judge_versions import NEWEST
 
 pytestmark = pytest.mark.parametrize("version", [8, NEWEST])

@@ -8,7 +8,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.support.story import Story
 from tests.units import scenarios
 from tests.units import year_2020 as year

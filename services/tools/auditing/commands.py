@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from redis.exceptions import RedisError
 
+from services.common.installation.redis_connection import open_full_log_reader
 from services.reporting.projections.log.timeline import find_timeline_entry
 from services.reporting.projector.fingerprint import fingerprints_of_snapshot, projection_versions
 from services.tools.auditing import output
@@ -40,7 +41,6 @@ from services.tools.auditing.replaying import (
     rows_by_primary_key,
 )
 from services.tools.language import LanguageOption
-from services.tools.operations.stores.redis_connection import open_full_log_reader
 from thidua.audit.comparing import compare
 from thidua.audit.internal_errors import InternalError, naming_internal_errors
 from thidua.audit.log_position import BeyondError, position_before, read_moment

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from services.tools.scenarios.rehearsal import NotJudgedError
+from services.tools.demo.rehearsal import NotJudgedError
 from tests.audit.copies import Copy
 from tests.audit.dishonest import ORIGIN, Operator, payload
 from tests.audit.losses.acts import DOOR, TICK, Act

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import NamedTuple
 
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from thidua.audit.review import PublisherEvidence
 from thidua.audit.verifying import Task, verify
 from thidua.client.receipt_files import KeptReceipts

@@ -8,7 +8,7 @@ from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projector.as_of import scratch_engine
 from services.reporting.projector.live import Projector
 from services.reporting.queries.secret_ballots.secret_queries import find_secret_election
-from services.tools.scenarios.secret_ballots import (
+from services.tools.demo.secret_ballots import (
     SimulatedVotingClients,
     voting_questions_by_topic,
     with_secret_ballots,

@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
-from services.tools.scenarios.sandbox import plan_sandbox_log
+from services.tools.demo.format import read_scenario
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.demo.sandbox import plan_sandbox_log
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.audit.signed_log import signed_log

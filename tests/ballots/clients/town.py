@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from services.tools.scenarios.player import ScenarioPlayer
+    from services.tools.demo.player import ScenarioPlayer
 
 BALLOT = "b-bk"
 UNITS = ("SOA", "SOB", "SOC")

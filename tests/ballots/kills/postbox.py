@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
     from datetime import datetime
 
-    from services.tools.runtime.processes import System
+    from services.tools.running.runtime.processes import System
 
 ASKED = ("content-type", "prefer", "accept")
 """The request headers that the proxy forwards."""

@@ -13,9 +13,9 @@ import httpx
 import pytest
 from playwright.sync_api import Page, expect
 
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import Sandbox
-from services.tools.scenarios.voters import SimulatedTrustees, Voters
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import Sandbox
+from services.tools.demo.voters import SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
 from tests.portal.support.joining import issue, join
 from tests.portal.support.sitting import PASSPHRASE
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.tools.scenarios.player import ScenarioPlayer
+    from services.tools.demo.player import ScenarioPlayer
     from thidua.contracts import EventData
 
 # The browser logs each 401 response as an error.

@@ -13,7 +13,7 @@ from functools import cache
 from random import Random
 
 from services.ballots.domain import Cycle
-from services.tools.scenarios.voters import SimulatedTrustees, Voters
+from services.tools.demo.voters import SimulatedTrustees, Voters
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question, ready
 from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
-from services.tools.scenarios.voters import GROUP, SimulatedTrustees, Voters
+from services.tools.demo.voters import GROUP, SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
 from thidua.client.outbox import MOST_DATA
 from thidua.contracts import secret_ballots as s

@@ -3,17 +3,17 @@
 import pytest
 from typer.testing import CliRunner
 
+from services.caretaker.backups.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
 from services.common.access.guard import AccessConfiguration
 from services.common.access.mode import read_mode, store_mode
 from services.common.access.settings import AccessSettings
-from services.tools.backup.commands import BackupSettings
-from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
-from services.tools.backup.restored_access import restored_mode
-from services.tools.operations.provisioning.secrets_folder import SecretsFolder
-from services.tools.serve.access import choose_mode, settle_mode
-from services.tools.serve.data_folder import DataFolder
-from services.tools.serve.settings import read_settings
-from services.tools.setup.log_app import app as log_commands
+from services.tools.backing_up.backup_command import BackupSettings
+from services.tools.installing.provisioning.secrets_folder import SecretsFolder
+from services.tools.restoring.steps.restored_access import restored_mode
+from services.tools.running.log_app import app as log_commands
+from services.tools.running.serve.access import choose_mode, settle_mode
+from services.tools.running.serve.data_folder import DataFolder
+from services.tools.running.serve.settings import read_settings
 from tests.released.opened import unpacked
 from thidua.errors import SettingsError
 

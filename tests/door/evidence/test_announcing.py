@@ -17,7 +17,7 @@ from pydantic import SecretStr
 from services.door.app import DoorSettings, create_app
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import FileUsageRecord, FolderStore, StoreFullError, copy_upload
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import STORED, Sender
 from tests.door.evidence.store_settings import store_settings

@@ -6,8 +6,8 @@ import uuid
 
 import pytest
 
+from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
 from services.door.evidence.store import FolderStore
-from services.tools.backup.evidence_copy import evidence_recorded_as_stored
 from tests.door.drafters import FORM, holder
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import Sender

@@ -11,7 +11,7 @@ from typer.testing import CliRunner
 
 from services.door.evidence.signatures import SignatureReader
 from services.door.evidence.store import StoreFullError
-from services.tools.operations.recheck import recheck
+from services.tools.monitoring.recheck import recheck
 from tests.door.evidence.sender import Sender
 from tests.door.evidence.signed_files import ROOT, plain, revocation_list, signed
 from tests.door.evidence.store_settings import store_settings

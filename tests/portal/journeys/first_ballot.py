@@ -1,6 +1,6 @@
 """Opening the seed year's first ballot in the browser."""
 
-from services.tools.scenarios.format import Line
+from services.tools.demo.format import Line
 from tests.portal.journeys.played_desk import Seated
 from thidua.contracts import ballots as b
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.field_specs import FieldSpec
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 PASSPHRASE: Final = "mot cum tu du dai"
 _ELSE: Final = """(meant) => [...new Set([...document.getElementById("form").elements]

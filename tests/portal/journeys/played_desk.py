@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page
 
-    from services.tools.scenarios.format import Line, Scenario
+    from services.tools.demo.format import Line, Scenario
     from thidua.client.door_client import Publisher
     from thidua.contracts import EventData
 

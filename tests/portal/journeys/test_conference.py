@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from playwright.sync_api import expect
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from tests.support.paths import TIE_FOR_ONE_PLACE
 from thidua.clock import LOCAL
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page
 
-    from services.tools.scenarios.format import Line, Scenario
+    from services.tools.demo.format import Line, Scenario
 
 pytestmark = WHOLE
 

@@ -7,7 +7,7 @@ from decimal import Decimal
 from playwright.sync_api import expect
 
 from services.portal.core.desk.request_context import ROOT
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from tests.support.paths import SEED
 from thidua.contracts import units as u

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 from playwright.sync_api import expect
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.person import PASSPHRASE
 from tests.portal.support.clicking import open_form
 from tests.shared.browser.actions import follow, screenshot
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Locator, Page
 
-    from services.tools.scenarios.player import ScenarioPlayer
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.player import ScenarioPlayer
+    from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.desk
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated, with_rules
 from tests.portal.site.screens import Visitor, says
 from tests.support.paths import SEED

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.core.desk.request_context import ROOT
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import WHOLE, PlayedDesk, Seated
 from tests.support.paths import THREE
 from thidua.clock import LOCAL
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 pytestmark = WHOLE
 

@@ -16,7 +16,7 @@ from playwright.sync_api import expect
 from tests.portal.journeys.user import POLLING, User, set_up
 from tests.portal.staff_honours import example
 from tests.support.waiting import PATIENCE, wait_until
-from tests.tools.serve.running import Served, succeeded, thidua
+from tests.tools.running.serve.running import Served, succeeded, thidua
 
 pytestmark = pytest.mark.page
 

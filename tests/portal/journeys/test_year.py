@@ -18,13 +18,13 @@ from services.archive.store import SealedLog
 from services.portal.core.desk.form_validation import input_field_specs
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.ledger.ledger import LiveLedger
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import UNIT_REGISTERED
+from services.tools.demo.format import read_scenario
+from services.tools.demo.player import UNIT_REGISTERED
 from tests.portal.journeys.person import Person
 from tests.shared.browser.threads import browser_sandbox
 from tests.support.paths import SEED
 from tests.support.waiting import wait_until
-from tests.tools.scenarios.going_by import NAMES, is_it
+from tests.tools.demo.going_by import NAMES, is_it
 from thidua.client.door_client import DoorClient
 from thidua.contracts import CONTRACTS, SERVICES, Event, upcast
 from thidua.deciding.log_index import recorded_event
@@ -38,9 +38,9 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.tasks import Task
     from services.portal.core.forms.field_specs import FieldSpec
-    from services.tools.scenarios.format import Line
-    from services.tools.scenarios.player import ScenarioPlayer
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.format import Line
+    from services.tools.demo.player import ScenarioPlayer
+    from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.desk
 

@@ -4,7 +4,7 @@ from typing import Any, Final
 
 from playwright.sync_api import Page
 
-from services.tools.scenarios.format import Line
+from services.tools.demo.format import Line
 from tests.portal.support.open_desk import OpenDesk
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry

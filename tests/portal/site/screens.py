@@ -8,7 +8,7 @@ from typing import Final
 import httpx
 from playwright.sync_api import Page, expect
 
-from services.tools.scenarios.format import Line
+from services.tools.demo.format import Line
 from tests.portal.support.clicking import click_on
 from tests.portal.support.navigation import find_form
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk

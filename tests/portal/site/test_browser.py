@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 from playwright.sync_api import Page, expect
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.door.evidence.signed_files import SIGNER, signed
 from tests.portal.support.clicking import click_on, open_form
 from tests.portal.support.sitting import open_key
@@ -28,8 +28,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.tools.scenarios.player import ScenarioPlayer
-    from services.tools.scenarios.sandbox import Sandbox
+    from services.tools.demo.player import ScenarioPlayer
+    from services.tools.demo.sandbox import Sandbox
 
 pytestmark = pytest.mark.page
 

@@ -16,13 +16,13 @@ from services.portal.core.forms.form_parsing import to_form_input
 from tests.portal.site.screens import CYCLE, DESK, says
 from tests.portal.support.navigation import listed_forms, task_pages
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.tools.scenarios.many_units import year_of
+from tests.tools.demo.many_units import year_of
 from thidua.contracts import CONTRACTS
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 pytestmark = pytest.mark.system
 

@@ -12,8 +12,8 @@ from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.forms.form_parsing import to_form_input
 from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.ledger.ledger import empty_ledger, load_service_rules
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import plan_sandbox_log
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import plan_sandbox_log
 from tests.support.paths import SEED
 from thidua.clock import from_ms
 from thidua.contracts import CONTRACTS, Event
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from services.portal.core.desk.tasks import Task
     from services.portal.core.ledger.ledger import Ledger
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 pytestmark = pytest.mark.slow
 

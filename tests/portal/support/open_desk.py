@@ -20,14 +20,14 @@ from services.portal.core.ledger.ledger import Ledger, LiveLedger
 from services.portal.core.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.engine.database import open_engine
-from services.tools.operations.founding.new_log import (
+from services.tools.demo.format import read_scenario
+from services.tools.demo.player import ScenarioPlayer
+from services.tools.demo.rehearsal import PureDoor
+from services.tools.installing.new_log import (
     CHECKPOINT_KEY,
     load_or_create_key,
     plan_new_log,
 )
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import ScenarioPlayer
-from services.tools.scenarios.rehearsal import PureDoor
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.door import PROBLEM, Answer, Served, body_of, respond
 from tests.support.clock import real_now
@@ -55,7 +55,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Page
 
-    from services.tools.scenarios.format import Line, Scenario
+    from services.tools.demo.format import Line, Scenario
     from thidua.contracts import EventData
     from thidua.deciding.genesis import Founding
 

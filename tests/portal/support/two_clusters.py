@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from hashlib import sha256
 
-from services.tools.scenarios.format import parse_scenario
+from services.tools.demo.format import parse_scenario
 from tests.support.paths import THREE
 
 FIRST, SECOND = "BNV/KHOI-3", "BNV/KHOI-4"

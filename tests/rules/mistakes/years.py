@@ -8,8 +8,8 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-import services.tools.scenarios
-from services.tools.scenarios.format import read_scenario
+import services.tools.demo
+from services.tools.demo.format import read_scenario
 from tests.rules.mistakes.extra_lines import EXTRA_FIELDS, EXTRA_LINES
 from tests.shared.contracts.schemas import GOLDEN
 from tests.support.story import local
@@ -27,10 +27,10 @@ from thidua.signing import Algorithm, SigningKey
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from services.tools.scenarios.format import Scenario
+    from services.tools.demo.format import Scenario
     from thidua.contracts import EventData
 
-FOLDER: Final = Path(services.tools.scenarios.__file__).parent
+FOLDER: Final = Path(services.tools.demo.__file__).parent
 SHIPPED: Final = tuple(sorted(path.stem for path in FOLDER.glob("*.jsonl")))
 EXTENDED: Final = tuple(f"{name}+" for name in EXTRA_LINES)
 """The names of the shipped years with extra lines, for the event types that no shipped year contains."""

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 from services.archive.event_source import EventSource
 from services.archive.store import SealedLog
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.notifications.service import Service
 from tests.portal.support.open_desk import OpenDesk
 from tests.snapshots.texts import page_text

@@ -6,13 +6,13 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from typing import TYPE_CHECKING
 
-from services.tools.scenarios.sandbox import Sandbox, sandbox
+from services.tools.demo.sandbox import Sandbox, sandbox
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.tools.scenarios.format import Scenario
+    from services.tools.demo.format import Scenario
 
 
 def in_thread(function, *arguments):

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from thidua.excel.checking import Report
 
-SCENARIO = Path(__file__).parents[3] / "services" / "tools" / "scenarios" / "border-2020.jsonl"
+SCENARIO = Path(__file__).parents[3] / "services" / "tools" / "demo" / "border-2020.jsonl"
 CYCLE = "BVHTTDL/BGPB/2020"
 EVENTS = read_events(SCENARIO)
 FIRST = HEADING_ROW + 1

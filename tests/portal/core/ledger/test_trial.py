@@ -4,7 +4,7 @@ import json
 
 from services.portal.core.ledger.dry_run import try_event
 from services.portal.core.ledger.ledger import empty_ledger, load_service_rules
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.support.paths import SEED
 from thidua.contracts import CONTRACTS
 

@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from services.reporting.engine.database import open_engine
-from services.tools.scenarios.demo import resolve_scenario_path
+from services.tools.demo.command import resolve_scenario_path
 from tests.portal.support.html import Page
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in

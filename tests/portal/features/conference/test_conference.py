@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     import httpx
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
     Coming = Callable[[Callable[[Line], bool]], httpx.AsyncClient]
 

@@ -8,7 +8,7 @@ import lxml.html
 import pytest
 import time_machine
 
-from services.tools.scenarios.voters import SimulatedTrustees, Voters
+from services.tools.demo.voters import SimulatedTrustees, Voters
 from tests.portal.features.conference.hall import (
     UNITS,
     form,

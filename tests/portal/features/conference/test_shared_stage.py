@@ -3,7 +3,7 @@
 import pytest
 
 from services.portal.features.conference.shared_stage import COALESCE_SECONDS
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.features.conference.phones import Phones
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.paths import SEED, THREE

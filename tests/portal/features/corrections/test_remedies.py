@@ -11,7 +11,7 @@ import httpx
 import pytest
 from lxml import html
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk
 from tests.portal.support.html import Page
 from tests.support.paths import SEED

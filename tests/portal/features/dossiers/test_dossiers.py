@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Locator, Page
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 pytestmark = pytest.mark.page
 PAGE = f"/ban-lam-viec/{AUTHORITY}/ho-so/{AUTHORITY}/BGPB/2020"

@@ -12,7 +12,7 @@ from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, t
 from tests.portal.support.open_desk import seed_lines, stopped_before
 
 if TYPE_CHECKING:
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 PAGE = "/ban-lam-viec/BVHTTDL/ho-so/BVHTTDL/BGPB/2020"
 NAMES = ("Sở VHTTDL Lào Cai", "Sở VHTTDL Lai Châu", "Sở VHTTDL Lạng Sơn", "Sở VHTTDL Sơn La")

@@ -13,7 +13,7 @@ from services.portal.core.desk import tasks as task_module
 from services.reporting.engine.snapshot import read_snapshot
 from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.queries.authority_work import count_pending_authority_tasks
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.bench.province import AUTHORITY as DEPARTMENT
 from tests.bench.province import province_scenario
 from tests.portal.features.home.screens import DESK, Screen, screen

@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from services.reporting.engine.database import open_engine
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.support.sites import site_on
 from tests.reporting.archives import archive_in
 from tests.support.empty_read_models import start_projector
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 JULY: Final = datetime.fromisoformat("2020-07-15T08:00:00+07:00")
 CLUSTER_PAGE: Final = "/ban-lam-viec/BVHTTDL/dieu-hanh/BVHTTDL/BGPB/2020"

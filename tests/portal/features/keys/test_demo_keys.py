@@ -8,11 +8,11 @@ import pytest
 from playwright.sync_api import expect
 
 import services
-from services.tools.scenarios.demo_keys import with_demo_keys
+from services.tools.demo.demo_keys import with_demo_keys
 from tests.portal.support.joining import sign_at_desk
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.support.waiting import PATIENCE
-from tests.tools.serve.running import NAME, Served
+from tests.tools.running.serve.running import NAME, Served
 
 
 class DemoDesk(OpenDesk):
@@ -78,5 +78,5 @@ def test_only_the_demo_command_can_replace_the_empty_list():
     deployment = (path for path in root.glob("deploy/**/*") if path.is_file())
     files = [*root.glob("services/**/*.py"), *deployment]
     users = {path for path in files if re.search(rb"(?i)demo_keys", path.read_bytes())}
-    scenarios = root / "services" / "tools" / "scenarios"
+    scenarios = root / "services" / "tools" / "demo"
     assert users == {scenarios / "demo.py", scenarios / "demo_keys.py"}

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 from sqlalchemy import create_engine, make_url, text
 
 from services.common.access.credentials import ACCESS_COOKIE
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.shared.browser.axe import barriers
 from tests.shared.browser.threads import browser_sandbox
 from tests.support.paths import THREE

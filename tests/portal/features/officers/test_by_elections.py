@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 import pytest
 import time_machine
 
-from services.tools.scenarios.sandbox import JUDGES
+from services.tools.demo.sandbox import JUDGES
 from tests.portal.features.conference import hall
 from tests.portal.features.officers.vacancies import NAMED_ON, UNITS, Year, morning
 from tests.portal.features.workspace.office import CYCLE, day, scores

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import date
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk
 from tests.rules.recorded_year import AUTHORITY, recorded_year
 

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from services.common.vault import Vault
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.rebuild import rebuild
-from services.tools.vault.store import Vault
 from tests.audit.persons import NAMES, REFS, Persons, commitment, row
 from tests.portal.support.sites import site_on
 from tests.support.empty_read_models import start_projector

@@ -14,7 +14,7 @@ import pytest
 
 from services.portal.core.desk.tasks import available_tasks, publisher_source_uri
 from services.portal.features.task_forms.draft_migration import renumbered_criteria
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.support.html import Page
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.two_clusters import (

@@ -18,8 +18,8 @@ from services.portal.features.rulebook.initial_rules import (
     initial_rules,
     rule_templates_for_task,
 )
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import plan_sandbox_log
+from services.tools.demo.format import read_scenario
+from services.tools.demo.sandbox import plan_sandbox_log
 from tests.support.paths import SEED
 from thidua.contracts import CONTRACTS, Event, EventData, upcast
 from thidua.contracts import ballots as b

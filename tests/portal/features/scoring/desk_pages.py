@@ -12,7 +12,7 @@ from tests.portal.support.open_desk import stopped_before
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 
 async def desk_of(

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 
 from services.archive.signer import countersign_archive
 from services.ballots.domain.secret_ballots.drafting import build_opening_event_from_draft
-from services.tools.scenarios.voters import Voters
+from services.tools.demo.voters import Voters
 from tests.ballots.secret_ballots.phieu_kin import NAME, UUID, draft
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.sitting import open_key

@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import cache
 from random import Random
 
-from services.tools.scenarios.voters import Voters
+from services.tools.demo.voters import Voters
 from tests.ballots.secret_ballots.phieu_kin import NAME, UUID, draft
 from tests.portal.features.secret_ballots.ceremony import (
     CHOICE,

@@ -15,7 +15,7 @@ from tests.portal.support.open_desk import stopped_before
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
-    from services.tools.scenarios.format import Line
+    from services.tools.demo.format import Line
 
 CHAIR: Final = "/ban-lam-viec/LCH"
 HALL: Final = f"{CHAIR}/hoi-nghi/BVHTTDL/BGPB/2020"

@@ -5,7 +5,7 @@ import json
 import re
 from typing import Any
 
-from services.tools.scenarios.format import Line
+from services.tools.demo.format import Line
 from tests.portal.support.open_desk import AUTHORITY
 from thidua.contracts import ballots as b
 

@@ -6,7 +6,7 @@ import pytest
 from lxml import html
 
 from services.portal.core.workspace.draft import Change
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.features.workspace.office import (
     ANSWERS,
     CYCLE,

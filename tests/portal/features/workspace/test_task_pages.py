@@ -5,7 +5,7 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.features.workspace.phone import (
     CYCLE,
     assert_fits_and_is_accessible,

@@ -13,7 +13,7 @@ import pytest
 
 from services.portal.core.desk.tasks import available_tasks
 from services.portal.core.workspace.draft import Change, format_draft
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.features.workspace.office import (
     CYCLE,
     LAST_YEAR,

@@ -4,7 +4,7 @@ from contextlib import contextmanager
 
 from lxml import html
 
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.format import read_scenario
 from tests.portal.support.open_desk import OpenDesk
 from tests.support.paths import SEED
 from tests.support.played import with_lines

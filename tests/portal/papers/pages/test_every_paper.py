@@ -15,8 +15,8 @@ from services.portal.papers.pages.catalogue import (
 )
 from services.reporting.engine.database import open_engine
 from services.reporting.engine.snapshot import read_snapshot
-from services.tools.scenarios.demo import resolve_scenario_path
-from services.tools.scenarios.format import read_scenario
+from services.tools.demo.command import resolve_scenario_path
+from services.tools.demo.format import read_scenario
 from tests.portal.features.workspace.office import (
     CYCLE,
     RANKED,

@@ -1,0 +1,1 @@
+"""Making, checking and keeping backups, and the folders that hold them."""

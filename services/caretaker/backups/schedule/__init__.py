@@ -1,0 +1,1 @@
+"""When the caretaker makes its backups, and what it knows about them."""

@@ -1,0 +1,1 @@
+"""Founding a log, provisioning its servers, upgrading it and discarding it."""

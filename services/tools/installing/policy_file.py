@@ -1,0 +1,73 @@
+"""``thidua log policy``: the log's policy file and key fingerprint, also for a log of an earlier release."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from services.common.installation.founding_record import GenesisRecord
+from services.tools.installing.new_log import POLICY_FILE
+from thidua.atomic_files import write_whole
+from thidua.cli.help import command_help
+from thidua.errors import ThiduaError
+from thidua.language import both, concat
+from thidua.tlog.key_fingerprint import key_fingerprint
+from thidua.tlog.policy import write_policy
+
+
+@command_help(
+    """
+    In mã nhận dạng sổ và tệp chính sách.
+
+    Dùng cho biên bản lập sổ. Chính sách cũng được lưu vào HOME/policy.txt nếu chưa có tệp đó.
+    """
+)
+def show_policy(
+    home: Annotated[
+        Path,
+        typer.Option(
+            help=both(
+                "Thư mục của sổ, chứa founded.json và các khóa.",
+                "The log's home folder, with founded.json and the keys.",
+            ),
+            envvar="THIDUA_HOME",
+        ),
+    ] = Path("thidua-home"),
+) -> None:
+    """
+    Print the key fingerprint and the policy.
+
+    Both are for the paper record. The policy is also saved as HOME/policy.txt, unless that file exists.
+    """
+    policy = GenesisRecord.read(home).policy()
+    typer.echo("\n".join([*prepare_paper_record(home), "", write_policy(policy)]), nl=False)
+
+
+def prepare_paper_record(home: Path) -> list[str]:
+    """
+    Save the log's trust policy file if it is missing, and return console lines that give its path and the key fingerprint.
+
+    This runs at every start, so it must not fail if an old genesis record lacks a key or *home* is read-only.
+    """
+    try:
+        record = GenesisRecord.read(home)
+        policy = record.policy()
+    except ThiduaError:
+        return []
+    lines = [
+        both("Mã nhận dạng sổ", "key fingerprint")
+        + f": {key_fingerprint(policy, record.log_keys)}",
+        "  "
+        + both(
+            "Biên bản giấy cho người kiểm tra phải ghi đúng mã này.",
+            "The paper record for auditors must give this fingerprint.",
+        ),
+    ]
+    with suppress(OSError):
+        if not (home / POLICY_FILE).exists():
+            write_whole(home / POLICY_FILE, write_policy(policy).encode())
+        lines.append(concat("  ", both("Tệp chính sách", "policy file"), f": {home / POLICY_FILE}"))
+    return lines

@@ -1,0 +1,38 @@
+"""The embedded Redis server of ``thidua serve`` and the demo."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from services.common.installation.private_files import (
+    new_password,
+    password_digest,
+    write_private_file,
+)
+from thidua_server.service.embedded_redis import LOOPBACK, RedisServer
+
+
+@dataclass(slots=True, kw_only=True)
+class PrivateRedis(RedisServer):
+    """
+    A Redis server that requires a new password, because every user of the machine can reach its port.
+
+    The server gets the password through the access list *users*, because other users can read command lines.
+    """
+
+    users: Path
+    password: str = field(default_factory=new_password, repr=False)
+
+    def __post_init__(self) -> None:
+        digest = password_digest(self.password)
+        write_private_file(self.users, f"user default on #{digest} ~* &* +@all\n")
+        self.settings = {"aclfile": str(self.users), **self.settings}
+
+    @property
+    def url(self) -> str:
+        return self.url_for("default", self.password)
+
+    def url_for(self, user: str, password: str) -> str:
+        """Return the URL with which *user* connects."""
+        return f"redis://{user}:{password}@{LOOPBACK}:{self.port}/0"

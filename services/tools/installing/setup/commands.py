@@ -1,0 +1,385 @@
+"""``thidua log set-up`` initialises a log from a browser form; ``thidua log invite`` issues another link."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+import sys
+from contextlib import closing
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+import httpx
+import typer
+
+from services.caretaker.health.entry_points import has_proxy
+from services.common.access.mode import ACCESS, parse_mode, store_mode
+from services.tools.installing.init import init
+from services.tools.installing.new_log import (
+    RECORD,
+    check_commit_point_unused,
+    existing_log_name,
+)
+from services.tools.installing.policy_file import prepare_paper_record
+from services.tools.installing.setup.first_entries import initialise_log
+from services.tools.installing.setup.identity import (
+    AUTHORITY,
+    FOUNDED_AT,
+    NAME,
+    NAME_EN,
+    ORIGIN,
+    check_identity,
+    code_from_name,
+)
+from services.tools.keys.files.root_key import RootKey, publisher_with_root_key
+from services.tools.refusals import describe_refusal
+from thidua.cli.answers import note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo, localised
+from thidua.client.answers import NoVerdictError, naming_certificate, read_answer
+from thidua.client.client_proof import ClientProof
+from thidua.client.door_client import DoorClient, _unreachable
+from thidua.client.identity import DEFAULT_URL
+from thidua.client.invitation import SETUP_PATH
+from thidua.client.invitation_link import InvitationLink
+from thidua.client.key_request import KeyRequest
+from thidua.clock import parse_instant
+from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2, KeyRevoked
+from thidua.errors import RejectError, RetryError
+from thidua.language import Message, both, concat, join
+from thidua.network import Transport
+from thidua_server.service.embedded_redis import LOOPBACK
+from thidua_server.service.settings import Settings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from thidua.client.door_client import Publisher
+    from thidua.contracts import EventData
+
+DEFAULT_SITE: Final = f"http://{LOOPBACK}:8080"
+_REPLACED: Final = "Khóa bị mất, đã thay bằng khóa mới"
+Home = Annotated[
+    Path,
+    typer.Option(
+        help=both(
+            "Thư mục của sổ, chứa founded.json và các khóa.",
+            "The log's home folder, with founded.json and the keys.",
+        ),
+        envvar="THIDUA_HOME",
+    ),
+]
+Site = Annotated[
+    str,
+    typer.Option(
+        help=both("Địa chỉ mà người dùng mở.", "The address that people open."),
+        envvar="THIDUA_PUBLIC_URL",
+    ),
+]
+
+
+class InvitationRefusedError(RejectError):
+    """An error raised when the log refuses an invitation event, or when no unconfirmed key has the given check code."""
+
+
+class PagesUnavailableError(RetryError):
+    """The list of invitations could not be read."""
+
+    remedy = both(
+        "Hãy khởi động hệ thống, hoặc nêu đúng --pages-url.",
+        "Start the system, or give the right --pages-url.",
+    )
+
+    def __init__(self, url: str) -> None:
+        super().__init__(f"{url}: " + both("không trả lời", "does not answer"))
+
+
+class FormUnreachableError(RejectError):
+    """The TLS proxy starts only once the log exists, and closes the port on which the form would wait."""
+
+    remedy = both(
+        "Hãy ghi THIDUA_AUTHORITY_NAME vào deploy/.env, hoặc bỏ tls khỏi COMPOSE_PROFILES đến khi cài đặt xong; rồi chạy make up.",
+        "In deploy/.env, set THIDUA_AUTHORITY_NAME, or leave tls out of COMPOSE_PROFILES until the log is set up; then run make up.",
+    )
+
+    def __init__(self) -> None:
+        super().__init__(
+            both(
+                "không mở được biểu mẫu cài đặt khi đã bật HTTPS; chưa khởi tạo sổ",
+                "the set-up form cannot be opened while HTTPS is on; no log was initialised",
+            )
+        )
+
+
+def setup_link_lines(site: str, link: InvitationLink) -> Iterator[str]:
+    """Yield the console message that announces the set-up link."""
+    yield (
+        both(
+            "Mở đường dẫn này bằng trình duyệt để cài đặt", "open this link in a browser to set up"
+        )
+        + ":"
+    )
+    yield ""
+    url = link.url(site, SETUP_PATH)
+    yield "    " + Message(url, vi=url, en=link.url(site, f"/en{SETUP_PATH}"))
+    yield ""
+    yield both("Chỉ dùng một lần; đừng gửi cho người khác.", "It works once; do not share it.")
+
+
+@command_help(
+    """
+    Khởi tạo sổ qua trình duyệt.
+
+    Compose chạy lệnh này trước các dịch vụ. Nếu đã có sổ, lệnh không đổi gì. Nếu nêu tên cơ quan chủ trì,
+    lệnh không hỏi gì và làm như thidua init --once.
+    """
+)
+def set_up(
+    *,
+    home: Home = Path("thidua-home"),
+    public_url: Site = DEFAULT_SITE,
+    host: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Địa chỉ nhận kết nối của biểu mẫu.", "The address on which the form listens."
+            )
+        ),
+    ] = LOOPBACK,
+    port: Annotated[
+        int, typer.Option(min=1, max=65535, help=both("Cổng của biểu mẫu.", "The form's port."))
+    ] = 8080,
+    name: Annotated[
+        str,
+        typer.Option(
+            help=both("Tên tiếng Việt của cơ quan chủ trì.", "The authority's name in Vietnamese."),
+            envvar=NAME,
+        ),
+    ] = "",
+    name_en: Annotated[
+        str,
+        typer.Option(
+            help=both("Tên tiếng Anh của cơ quan chủ trì.", "The authority's name in English."),
+            envvar=NAME_EN,
+        ),
+    ] = "",
+    authority: Annotated[
+        str,
+        typer.Option(help=both("Mã cơ quan chủ trì.", "The authority's code."), envvar=AUTHORITY),
+    ] = "",
+    founded_at: Annotated[
+        str, typer.Option(help=both("Như ở thidua init.", "As for thidua init."), envvar=FOUNDED_AT)
+    ] = "",
+    access: Annotated[
+        str,
+        typer.Option(
+            help=both(
+                "Quyền xem, nếu không muốn biểu mẫu hỏi.",
+                "The access mode, if the form should not ask for it.",
+            ),
+            envvar=ACCESS,
+        ),
+    ] = "",
+    profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
+) -> None:
+    """
+    Initialise a log from a form in the browser, then exit.
+
+    Compose runs this before the services. It changes nothing if the log exists. If the authority's name is
+    given, it asks nothing and acts like thidua init --once.
+    """
+    from services.tools.installing.setup.form import ask_in_browser  # noqa: PLC0415 - other log commands need no web server
+
+    settings = Settings.from_environment()
+    redis_url = settings.redis_url.get_secret_value()
+    options = {
+        ORIGIN: settings.origin,
+        AUTHORITY: authority,
+        NAME: name,
+        NAME_EN: name_en,
+        ACCESS: access,
+        FOUNDED_AT: founded_at,
+    }
+    given = {setting: value for setting, value in options.items() if value}
+    if name or (home / RECORD).exists() or asyncio.run(existing_log_name(redis_url)):
+        code = authority or code_from_name(name)
+        init(
+            settings.origin,
+            code,
+            name,
+            home,
+            name_en=name_en or None,
+            founded_at=founded_at,
+            once=True,
+        )
+        echo(join("\n", prepare_paper_record(home)))
+        return
+    check_commit_point_unused(settings.commit_point_address)
+    check_identity(given)
+    if has_proxy(profiles):
+        raise FormUnreachableError
+    link = InvitationLink()
+    message = join("\n", setup_link_lines(public_url, link))
+    identity = ask_in_browser((host, port), link, given, lambda: echo(message))
+    store_mode(home, parse_mode(identity[ACCESS]) or "members")
+    initialise_log(home, redis_url, given | identity, link)
+    echo(concat(f"{settings.origin}: ", both("đã khởi tạo", "initialised")))
+    echo(join("\n", prepare_paper_record(home)))
+
+
+@command_help(
+    """
+    In đường dẫn để người của cơ quan chủ trì tạo khóa.
+
+    Các đường dẫn trước của người vận hành hết hiệu lực. Nếu cơ quan chủ trì đã có khóa, khóa mới cần được
+    người giữ khóa đó xác nhận trong trình duyệt, hoặc xác nhận bằng --confirm; khi ấy lệnh hỏi có thu hồi các
+    khóa cũ không.
+    """
+)
+def invite(
+    *,
+    confirm: Annotated[
+        str | None,
+        typer.Option(
+            help=both(
+                "Chỉ xác nhận khóa có mã kiểm tra do người được mời đọc cho bạn.",
+                "Instead, confirm the key whose check code the invitee read to you.",
+            )
+        ),
+    ] = None,
+    revoke: Annotated[
+        list[str] | None,
+        typer.Option(
+            metavar="KEY",
+            help=both(
+                "Chỉ thu hồi khóa đã mất này của cơ quan chủ trì. Có thể nêu nhiều lần.",
+                "Instead, revoke this lost key of the authority. May be repeated.",
+            ),
+        ),
+    ] = None,
+    home: Home = Path("thidua-home"),
+    root_key: RootKey = None,
+    url: Annotated[
+        str,
+        typer.Option(
+            help=both("Địa chỉ cổng tiếp nhận.", "The door's address."), envvar="THIDUA_URL"
+        ),
+    ] = DEFAULT_URL,
+    pages_url: Annotated[
+        str,
+        typer.Option(
+            help=both("Địa chỉ trang web.", "The pages' address."), envvar="THIDUA_PAGES_URL"
+        ),
+    ] = DEFAULT_SITE,
+    public_url: Site = DEFAULT_SITE,
+) -> None:
+    """
+    Print a link for the authority's staff to make a key.
+
+    The operator's earlier links stop working. If the authority already has a key, the new one needs
+    confirmation: by that key's holder in the browser, or with --confirm, which then offers to revoke the
+    older keys.
+    """
+    publisher = publisher_with_root_key(home, root_key, pages_url)
+    authority = publisher.source.rpartition("/")[2]
+    invitations = _read_invitations(
+        f"{pages_url.rstrip('/')}/ban-lam-viec/{authority}/moi.json", publisher
+    )
+    with closing(DoorClient(url)) as door:
+        door.sign_in(publisher)
+        publisher.heads["units"] = door.head(publisher.kid, "units")
+        if confirm is not None:
+            key, older = _key_with_check_code(invitations, publisher.origin, confirm)
+            publish_registry_event(door, publisher, key)
+            echo(concat(f"{key.kid}: ", both("đã có hiệu lực", "is now valid")))
+            # The pages leave out only the first root key.
+            older = [kid for kid in older if kid != publisher.kid]
+            revoke = revoke or [kid for kid in older if _offer_to_revoke(kid)]
+        for kid in revoke or ():
+            publish_registry_event(door, publisher, KeyRevoked(kid=kid, reason=_REPLACED))
+            echo(concat(f"{kid}: ", both("đã thu hồi", "is revoked")))
+        if confirm is not None or revoke:
+            return
+        for invitation in invitations:
+            if (invitation["status"], invitation["issued_with"]) == ("open", publisher.kid):
+                publish_registry_event(
+                    door, publisher, InvitationRevoked(invitation=invitation["kid"])
+                )
+        link = InvitationLink()
+        publish_registry_event(
+            door, publisher, link.to_invitation_event(publisher.origin, authority)
+        )
+    note(both("Dùng một lần, trong 7 ngày.", "It works once, within 7 days."))
+    echo(link.url(public_url))
+
+
+def _offer_to_revoke(kid: str) -> bool:
+    """Ask at a terminal whether to revoke an older key. Elsewhere, name the option that does."""
+    warning = concat(f"{kid}: ", both("khóa cũ vẫn ký được", "this older key can still sign"))
+    if sys.stdin.isatty():
+        return typer.confirm(
+            localised(
+                concat(
+                    warning, ". ", both("Đã mất, thu hồi ngay?", "If it is lost, revoke it now?")
+                )
+            )
+        )
+    echo(
+        concat(
+            warning,
+            ". ",
+            both(
+                "Nếu đã mất, chạy lại lệnh, thay --confirm bằng",
+                "if it is lost, run this command again with, instead of --confirm",
+            ),
+            f": --revoke {kid}",
+        )
+    )
+    return False
+
+
+def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
+    auth = ClientProof(access=publisher.session).auth
+    try:
+        with httpx.Client(timeout=30, auth=auth, transport=Transport()) as http:
+            invitations = read_answer(http.get(url), lambda document: isinstance(document, list))
+    except NoVerdictError as error:
+        raise _unreachable(url, error) from None
+    except httpx.HTTPError as error:
+        raise naming_certificate(PagesUnavailableError(url), url, error) from None
+    if not isinstance(invitations, list):
+        raise PagesUnavailableError(url)
+    return invitations
+
+
+def _key_with_check_code(
+    invitations: list[dict[str, Any]], origin: str, code: str
+) -> tuple[KeyRegisteredV2, list[str]]:
+    """Return the waiting key that has this check code, and the ids of its owner's other active keys."""
+    letters = re.sub(r"[^A-Z]", "", code.upper())
+    for invitation in invitations:
+        if invitation["status"] == "pending":
+            terms = {name: invitation[name] for name in ("owner", "use")}
+            key = KeyRegisteredV2(kid=invitation["new_kid"], **terms, **invitation["request"])
+            if KeyRequest(origin, key).check_code.replace("-", "") == letters:
+                return key, invitation["active_kids"]
+    message = concat(
+        f"{code}: ",
+        both("không có khóa nào chờ xác nhận với mã này", "no waiting key has this check code"),
+    )
+    raise InvitationRefusedError(message)
+
+
+def publish_registry_event(door: DoorClient, publisher: Publisher, data: EventData) -> None:
+    """Publish an event in the registry of the publisher's authority; raise ``InvitationRefusedError`` unless it is recorded."""
+    status = door.status()
+    now = parse_instant(status["clock"]) if status.get("sandbox") else None
+    authority = publisher.source.rpartition("/")[2]
+    jws = publisher.sign(data.TYPE, authority, data.model_dump(mode="json"), time=now)
+    # The dry run keeps a refusal out of the log, for example under an older judge version.
+    reply = door.rehearse(jws)
+    if reply.document.get("code") is None:
+        reply = door.send(jws)
+    if reply.outcome != "recorded":
+        raise InvitationRefusedError(describe_refusal(reply))
+    publisher.entered(data.TYPE, jws)

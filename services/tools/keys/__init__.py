@@ -1,0 +1,1 @@
+"""The commands that replace keys and passwords, and that grant access."""

@@ -1,0 +1,1 @@
+"""Finding, opening and checking the server's key files."""

@@ -1,0 +1,144 @@
+"""
+The encrypted copy of the keys: a plain copy as a tar archive, in an OpenPGP message with a passphrase (RFC 9580).
+
+GnuPG opens it too. The age library was not chosen because it sizes scrypt by the machine's speed: that can
+exceed a container's memory, and a slower machine may refuse the file.
+"""
+
+from __future__ import annotations
+
+import io
+import tarfile
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+from unicodedata import normalize
+
+import typer
+from pydantic import SecretStr
+
+from services.common.installation.scratch import folder_for_keys
+from thidua.cli.answers import typed_passphrase
+from thidua.cli.terminal import ask_secret
+from thidua.errors import RejectError
+from thidua.language import both, english
+from thidua.tlog.faults import ArchiveFaultError
+from thidua_server.service.settings import Settings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+ENCRYPTED_KEYS: Final = "keys.tar.gpg"
+MIN_PASSPHRASE_LENGTH: Final = 20
+
+
+class PassphraseError(RejectError):
+    """A passphrase is wrong, or cannot be used for a new copy."""
+
+    remedy = both("Chưa ghi gì; hãy chạy lại lệnh.", "Nothing was written; run the command again.")
+
+
+class NoPassphraseError(RejectError):
+    """Nobody can type the passphrase of a copy, and no file has it."""
+
+    remedy = both(
+        "Hãy chạy lệnh từ bàn phím, hoặc ghi câu mật khẩu vào một tệp và nêu tệp đó trong THIDUA_KEYS_PASSPHRASE_FILE.",
+        "Run the command at a terminal, or put the passphrase into a file and name that in THIDUA_KEYS_PASSPHRASE_FILE.",
+    )
+
+    def __init__(self, copy: Path) -> None:
+        super().__init__(
+            f"{copy}: "
+            + both("bản sao khóa cần câu mật khẩu", "a copy of the keys needs a passphrase")
+        )
+
+
+class _PassphraseSettings(Settings):
+    origin: str = "unknown"
+    keys_passphrase: SecretStr | None = None
+    """The passphrase of a copy of the keys, for scripts; use ``THIDUA_KEYS_PASSPHRASE_FILE``."""
+
+
+def encrypt_folder(folder: Path, passphrase: str) -> bytes:
+    """Return the content of the encrypted file for the plain copy in *folder*."""
+    from pysequoia import encrypt  # noqa: PLC0415 - the services import this module and never need it
+
+    return encrypt(_pack(folder), passwords=[passphrase], armor=False)
+
+
+@contextmanager
+def decrypted(copy: Path, passphrase: str) -> Iterator[Path]:
+    """Yield a temporary folder with the content of the encrypted *copy*. Raises :class:`PassphraseError`."""
+    from pysequoia import decrypt  # noqa: PLC0415 - as above
+
+    try:
+        packed = decrypt((copy / ENCRYPTED_KEYS).read_bytes(), passwords=[passphrase]).bytes
+    except RuntimeError:
+        raise PassphraseError(f"{copy}: " + both("sai câu mật khẩu", "wrong passphrase")) from None
+    with folder_for_keys() as folder:
+        try:
+            _unpack(packed or b"", folder)
+        except tarfile.TarError as error:
+            raise ArchiveFaultError(
+                ENCRYPTED_KEYS, english("a tar archive", vi_alone="tệp tar"), str(error)
+            ) from None
+        yield folder
+
+
+def read_passphrase(copy: Path) -> str:
+    """Return the passphrase of an existing *copy*: the configured one, or else what the operator types."""
+    return configured_passphrase() or _ask_passphrase(copy)
+
+
+def choose_passphrase(target: Path, configured: str | None) -> str:
+    """Return the passphrase for the new copy *target*. Unless one is *configured*, the operator types it twice."""
+    passphrase = configured or _ask_passphrase(target)
+    if len(passphrase) < MIN_PASSPHRASE_LENGTH:
+        raise PassphraseError(
+            both(
+                f"câu mật khẩu cần ít nhất {MIN_PASSPHRASE_LENGTH} ký tự, ví dụ bảy từ ngẫu nhiên",
+                f"the passphrase needs at least {MIN_PASSPHRASE_LENGTH} characters, such as seven random words",
+            )
+        )
+    repeated = configured or ask_secret(both("Nhập lại", "repeat it"))
+    if normalize("NFC", repeated) != passphrase:
+        raise PassphraseError(both("hai lần nhập khác nhau", "the two passphrases differ"))
+    return passphrase
+
+
+def configured_passphrase() -> str | None:
+    given = _PassphraseSettings.from_environment().keys_passphrase
+    return None if given is None else normalize("NFC", given.get_secret_value())
+
+
+def _ask_passphrase(copy: Path) -> str:
+    try:
+        # Vietnamese keyboards compose accents in different ways.
+        return normalize("NFC", typed_passphrase(copy))
+    except typer.Abort as error:
+        if isinstance(error.__context__, EOFError):
+            raise NoPassphraseError(copy) from None
+        raise
+
+
+def _pack(folder: Path) -> bytes:
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        archive.add(folder, ".")
+    return packed.getvalue()
+
+
+def _unpack(packed: bytes, folder: Path) -> None:
+    # The extraction filters of tarfile need Python 3.11.4, which Debian 12 lacks.
+    with tarfile.open(fileobj=io.BytesIO(packed), mode="r:") as archive:
+        for member in archive:
+            path = (folder / member.name).resolve()
+            if not path.is_relative_to(folder):
+                raise ArchiveFaultError(
+                    ENCRYPTED_KEYS,
+                    english("a path inside the copy", vi_alone="đường dẫn bên trong bản sao"),
+                    member.name,
+                )
+            if member.isfile() and (content := archive.extractfile(member)):
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_bytes(content.read())

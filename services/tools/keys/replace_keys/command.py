@@ -1,0 +1,210 @@
+"""``thidua replace-keys``: the command that replaces every key and password that somebody could have taken from the server."""
+
+from __future__ import annotations
+
+import os
+from contextlib import ExitStack
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from services.caretaker.backups.create import check_folders_separate
+from services.caretaker.backups.destination import require_folder
+from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
+from services.common.installation.founding_record import GenesisRecord
+from services.tools.backing_up.folder_commands import parse_place
+from services.tools.keys.files.encrypted_copy import (
+    ENCRYPTED_KEYS,
+    PassphraseError,
+    choose_passphrase,
+    configured_passphrase,
+    read_passphrase,
+)
+from services.tools.keys.files.root_key import (
+    ROOT_KEY_FILE,
+    RootKey,
+    RootKeyInactiveError,
+    open_root_key,
+    require_root_key,
+)
+from services.tools.keys.replace_keys import steps
+from services.tools.keys.replace_keys.progress import Progress, Stage
+from services.tools.keys.replace_keys.signing_keys import fetch_root_keys
+from services.tools.keys.replace_keys.systems import ComposeSystem, ServedSystem
+from services.tools.keys.replace_keys.wording import describe_plan, describe_result
+from services.tools.keys.replace_log_keys import describe_last_replacement
+from services.tools.running.log_commands import exit_on_error
+from services.tools.running.runtime.compose_host import ComposeHost
+from services.tools.running.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
+from services.tools.running.serve.data_folder import DataFolder
+from thidua.cli.answers import note
+from thidua.cli.help import command_help
+from thidua.cli.terminal import echo, localised
+from thidua.errors import RejectError
+from thidua.language import both, concat, join
+
+if TYPE_CHECKING:
+    from services.tools.keys.replace_keys.systems import System
+
+
+class UnusableFolderError(RejectError):
+    """The new copy of the keys cannot be written to the given folder."""
+
+    remedy = both(
+        "Chưa đổi gì. Muốn thay khóa, hãy nêu một thư mục chưa có, trên ổ đĩa ngoài đã gắn.",
+        "Nothing was changed. To replace the keys, name a folder that does not exist yet, on a mounted external disk.",
+    )
+
+    def __init__(self, folder: Path) -> None:
+        fault = both("đã có, hoặc không tạo được", "exists already, or cannot be created")
+        super().__init__(concat(f"{folder}: ", fault))
+
+
+@command_help(
+    """
+    Thay mọi khóa và mật khẩu khi có người nghỉ việc.
+
+    Lệnh cho xem kế hoạch và hỏi một lần, rồi thay khóa của sổ, khóa gốc, khóa của cổng tiếp nhận và các mật khẩu,
+    ghi bản sao khóa mới và sao lưu. Nếu bị gián đoạn, hãy chạy lại. Với thidua serve, hãy dừng hệ thống trước.
+    """,
+    examples=['thidua replace-keys /mnt/usb/khoa-moi --place "…" --root-key /mnt/usb/khoa-cu'],
+)
+def replace_keys(
+    folder: Annotated[
+        Path,
+        typer.Argument(
+            help=both("Thư mục mới cho bản sao khóa.", "A new folder for the copy of the keys."),
+            show_default=False,
+        ),
+    ],
+    *,
+    place: Annotated[
+        str, typer.Option(help=both("Nơi sẽ cất bản sao.", "Where the copy will be stored."))
+    ],
+    root_key: RootKey = None,
+    yes: Annotated[
+        bool,
+        typer.Option("--yes", help=both("Không hỏi xác nhận.", "Do not ask for confirmation.")),
+    ] = False,
+    data: Data = DEFAULT_DATA,
+    exchange: Annotated[Path | None, typer.Option(hidden=True)] = None,
+) -> None:
+    """
+    Replace all keys and passwords after somebody left.
+
+    The command shows its plan and asks once. It replaces the log's, the root's and the door's keys and the passwords,
+    writes a new copy of the keys, and makes a backup. After an interruption, run it again. Stop thidua serve first.
+    """
+    interrupt_on_signals()
+    place = parse_place(place)
+    folder = folder.expanduser().absolute()
+    system: System = (
+        ComposeSystem(ComposeHost(exchange))
+        if exchange
+        else ServedSystem(DataFolder(data.expanduser().resolve()))
+    )
+    with exit_on_error():
+        GenesisRecord.read(system.home)
+        progress = Progress.read(system.home)
+        if progress is not None:
+            echo(
+                both("Làm tiếp lần thay khóa còn dở.", "Going on with the unfinished replacement.")
+            )
+        elif earlier := describe_last_replacement(system.home):
+            echo(earlier)
+            if (folder / ENCRYPTED_KEYS).exists():
+                with steps.verified(system) as replacement:
+                    echo(join("\n", describe_result(system, replacement.log)))
+                raise UnusableFolderError(folder)
+        with system.locked():
+            _replace(system, folder, place, root_key, yes=yes)
+
+
+def _replace(system: System, folder: Path, place: str, root_key: Path | None, *, yes: bool) -> None:
+    progress = Progress.read(system.home)
+    if progress is None or progress.stage < Stage.SIGNING_KEYS_REPLACED:
+        _check_folder(system, folder)
+    passphrase = None
+    if progress is None or progress.stage < Stage.ROOT_KEYS_FETCHED:
+        progress, passphrase = _begin(system, progress, folder, root_key, yes=yes)
+    elif progress.stage < Stage.COPIED and not _pauses(system, progress):
+        passphrase = _ask_new_passphrase(folder, None)
+    if progress.stage < Stage.LOG_KEY_REPLACED:
+        progress = steps.replace_log_key(system, progress)
+        if system.needs_operator:
+            raise system.ask_to_start()
+    steps.finish(system, progress, steps.NewCopy(folder, place, passphrase or ""))
+
+
+def _pauses(system: System, progress: Progress) -> bool:
+    """Return whether this run will end before the copy, so that the operator can start the system."""
+    return system.needs_operator and progress.stage < Stage.LOG_KEY_REPLACED
+
+
+def _check_folder(system: System, folder: Path) -> None:
+    """Refuse, before anything changes, what would keep the copy from being written or recorded."""
+    if os.path.lexists(folder) or not os.access(folder.parent, os.W_OK):
+        raise UnusableFolderError(folder)
+    backups = BackupScheduleSettings.from_environment().require_backup_dir()
+    for other in (backups, system.home.parent):
+        check_folders_separate(other, folder)
+    require_folder(system.home, backups)
+
+
+def _begin(
+    system: System, begun: Progress | None, folder: Path, root_key: Path | None, *, yes: bool
+) -> tuple[Progress, str | None]:
+    """Ask for all that the run needs, and bring the root keys here. Return the progress and any new passphrase."""
+    home = system.home
+    if system.needs_operator:
+        with steps.stopped(system):
+            note(both("Hệ thống đã dừng.", "The system is stopped."))
+    with ExitStack() as stack:
+        old_passphrase = None
+        if root_key is not None and (
+            root_key.name == ENCRYPTED_KEYS or (root_key / ENCRYPTED_KEYS).exists()
+        ):
+            old_passphrase = read_passphrase(root_key)
+        source = stack.enter_context(open_root_key(home, root_key, old_passphrase))
+        require_root_key(source)
+        with steps.verified(system) as replacement:
+            if replacement.log.load_root_key(source) is None:
+                raise RootKeyInactiveError(root_key or source, replacement.record.authority)
+        progress = begun or Progress(
+            log_keys=len(replacement.log_keys),
+            keeps_root_key=(home / "keys" / ROOT_KEY_FILE).exists(),
+        )
+        echo(
+            join("\n", ("", *describe_plan(system, folder, keeps_root_key=progress.keeps_root_key)))
+        )
+        question = both("Thay khóa theo kế hoạch này?", "Replace the keys by this plan?")
+        prompt = localised(concat(question, " (y: ", both("có", "yes"), ")"))
+        if not (yes or typer.confirm(prompt, err=True)):
+            echo(both("Chưa đổi gì.", "Nothing was changed."))
+            raise typer.Exit(1)
+        passphrase = (
+            None if _pauses(system, progress) else _ask_new_passphrase(folder, old_passphrase)
+        )
+        progress = progress.reach(Stage.AGREED, home)
+        fetch_root_keys(source, home / "keys")
+    return progress.reach(Stage.ROOT_KEYS_FETCHED, home), passphrase
+
+
+def _ask_new_passphrase(folder: Path, old: str | None) -> str:
+    # A file with the passphrase was there for the leaver to read, so it cannot supply the new one.
+    note(
+        both(
+            "Hãy đặt câu mật khẩu MỚI cho bản sao khóa.",
+            "Choose a NEW passphrase for the copy of the keys.",
+        )
+    )
+    passphrase = choose_passphrase(folder, None)
+    if passphrase in {old, configured_passphrase()}:
+        raise PassphraseError(
+            both(
+                "câu mật khẩu mới phải khác câu cũ",
+                "the new passphrase must differ from the old one",
+            )
+        )
+    return passphrase

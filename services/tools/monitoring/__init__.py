@@ -1,0 +1,1 @@
+"""The commands that show an installation's health."""

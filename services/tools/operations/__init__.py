@@ -1,1 +1,0 @@
-"""Operator commands to initialise, monitor, restore and trim a log, with a folder for each job."""

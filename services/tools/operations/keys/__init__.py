@@ -1,1 +1,0 @@
-"""The key files with which the operator signs for the authority, and those of the door."""

@@ -1,1 +1,0 @@
-"""How commands find Redis and PostgreSQL, and connect to them."""

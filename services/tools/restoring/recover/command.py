@@ -1,0 +1,368 @@
+"""``thidua recover``: the command that brings back whatever a machine lacks of its log, keys and settings, or rehearses that."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from contextlib import ExitStack
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final
+
+import typer
+
+from services.caretaker.backups.manifest import SETTINGS_COPY
+from services.common.installation.scratch import scratch_folder
+from services.common.installation.suggestions import FOLDER, with_commands
+from services.tools.installing.new_log import RECORD
+from services.tools.keys.files.log_key_trust import FormerKeyError
+from services.tools.keys.files.root_key import ROOT_KEY_FILE
+from services.tools.restoring.recover import steps
+from services.tools.restoring.recover.findings import Findings, read_files, read_redis
+from services.tools.restoring.recover.keys_copy import KeysCopy, is_keys_copy, open_keys
+from services.tools.restoring.recover.own_log import InstalledError, verify_own_log
+from services.tools.restoring.recover.planning import Request, choose_vault_backup, make_plan
+from services.tools.restoring.recover.site_settings import choose_settings
+from services.tools.restoring.recover.sites import (
+    BackupFolders,
+    ComposeSite,
+    ServedSite,
+    stop_rehearsal,
+    trust_certificates,
+)
+from services.tools.restoring.restore_command import AcceptFormerKey, Reason
+from services.tools.restoring.steps.restore_log import validate_reason
+from services.tools.running.log_commands import PolicyFile, exit_on_error
+from services.tools.running.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
+from services.tools.running.serve.data_folder import DataFolder
+from thidua.cli.help import command_help
+from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised
+from thidua.cli.verify import EXIT_FAILS
+from thidua.clock import WallClock
+from thidua.errors import RejectError
+from thidua.language import both, concat
+from thidua.temporary import temporary_folder
+from thidua.tlog.faults import ArchiveFaultError
+
+if TYPE_CHECKING:
+    from services.tools.restoring.recover.plan import Plan
+    from services.tools.restoring.recover.site_settings import SiteSettings
+    from services.tools.restoring.recover.sites import Site
+
+_BUCKETS: Final = {
+    "THIDUA_BACKUP_BUCKET_URL": "backup_bucket_url",
+    "THIDUA_COMMIT_POINT_URL": "commit_point_url",
+}
+"""The settings that lead to a log's other copies, and the secrets that hold them."""
+
+
+class KeysNeededError(RejectError):
+    """The machine lacks keys, and the command names no copy of them."""
+
+    def __init__(self, site: Site) -> None:
+        super().__init__(both("Máy này thiếu khóa của sổ.", "This machine lacks the log's keys."))
+        advice = both(
+            f"Chưa ghi gì. Hãy nêu bản sao khóa thay cho {FOLDER}, và sau đó thư mục sao lưu nếu sổ cũng mất:",
+            f"Nothing was written. Give your copy of the keys as {FOLDER}, and after it the backups' folder if the log is lost too:",
+        )
+        self.remedy = with_commands(advice, f"{site.admin} recover {FOLDER}")
+
+
+class LossNotAcceptedError(ArchiveFaultError):
+    """A damaged backup may have entries that the best intact one lacks."""
+
+    def __init__(self, intact: str) -> None:
+        super().__init__("", "", "")
+        advice = both(
+            "Chưa ghi gì. Hãy tìm bản nguyên vẹn của bản hỏng ở nơi khác. Nếu không có, chạy lại lệnh và nêu bản sau làm BACKUP:",
+            "Nothing was written. Look for an intact copy of it elsewhere. If there is none, run the command again with this as BACKUP:",
+        )
+        self.remedy = with_commands(advice, shlex.quote(intact))
+
+    def __str__(self) -> str:
+        return both("Có bản sao lưu bị hỏng.", "A backup is damaged.")
+
+
+@command_help(
+    """
+    Lấy lại sổ, khóa hoặc thiết lập đã mất.
+
+    Lệnh xem máy còn những gì, kiểm tra, cho xem kế hoạch rồi hỏi một lần. Lệnh không thay sổ có mục mà bản sao
+    lưu không có, và chạy lại được nếu bị gián đoạn. Với Compose, chạy deploy/admin recover.
+    """,
+    examples=[
+        "thidua recover",
+        "thidua recover /mnt/usb/khoa-2026-11-25 /mnt/nas",
+        "thidua recover /mnt/usb/khoa-2026-11-25 --rehearse",
+    ],
+)
+def recover(
+    keys: Annotated[
+        Path | None,
+        typer.Argument(
+            help=both(
+                "Bản sao khóa, có hoặc không mã hóa. Mặc định: khóa trên máy.",
+                "The copy of the keys, encrypted or not. Default: the machine's keys.",
+            ),
+            show_default=False,
+        ),
+    ] = None,
+    backup: Annotated[
+        str | None,
+        typer.Argument(
+            help=both(
+                "Một bản sao lưu, thư mục chứa nhiều bản, hoặc tên một bản trong kho S3. Mặc định: thư mục sao lưu và kho S3 của hệ thống.",
+                "One backup, a folder of them, or a name in the bucket. Default: the installation's folder and bucket.",
+            ),
+            show_default=False,
+        ),
+    ] = None,
+    *,
+    settings: Annotated[
+        Path | None,
+        typer.Option(
+            help=both(
+                f"Tệp thiết lập. Mặc định: {SETTINGS_COPY} cạnh bản sao khóa.",
+                f"The settings file. Default: {SETTINGS_COPY} beside the keys.",
+            ),
+            exists=True,
+            dir_okay=False,
+        ),
+    ] = None,
+    vault: Annotated[
+        Path | None,
+        typer.Option(
+            help=both(
+                "Bản sao lưu của kho dữ liệu cá nhân, hoặc thư mục chứa nhiều bản.",
+                "The vault's backup, or a folder of them.",
+            ),
+            exists=True,
+            file_okay=False,
+        ),
+    ] = None,
+    rehearse: Annotated[
+        bool,
+        typer.Option(
+            "--rehearse",
+            help=both(
+                "Chỉ khôi phục thử vào nơi tạm rồi xóa; không đổi gì ở nơi khác.",
+                "Only restore into a temporary place and remove it; change nothing else.",
+            ),
+        ),
+    ] = False,
+    yes: Annotated[
+        bool,
+        typer.Option("--yes", help=both("Không hỏi xác nhận.", "Do not ask for confirmation.")),
+    ] = False,
+    without_root_key: Annotated[
+        bool,
+        typer.Option(
+            "--without-root-key",
+            help=both(
+                "Không dùng khóa gốc, vì có phần mềm gửi sự kiện bằng khóa đó.",
+                "Do not use the root key, because a program publishes with it.",
+            ),
+        ),
+    ] = False,
+    accept_loss: Annotated[
+        bool,
+        typer.Option(
+            "--accept-loss",
+            help=both(
+                "Chấp nhận mất các mục chỉ có ở bản sao lưu hỏng, ở điểm chốt đã mất, hoặc mà nhân chứng đã thấy.",
+                "Give up the entries that only a damaged backup, a lost commit point or a witness has seen.",
+            ),
+        ),
+    ] = False,
+    accept_former_key: AcceptFormerKey = False,
+    reason: Reason = "Khôi phục sau khi mất dữ liệu của máy chủ",
+    policy: PolicyFile = None,
+    data: Data = DEFAULT_DATA,
+    exchange: Annotated[Path | None, typer.Option(hidden=True)] = None,
+    rehearsal_redis: Annotated[str | None, typer.Option(hidden=True)] = None,
+) -> None:
+    """
+    Bring back a lost log, its keys or its settings.
+
+    The command looks at what the machine has, verifies it, shows its plan and asks once. It replaces no log with
+    entries that the backup lacks, and can be run again after an interruption. With Compose, run deploy/admin recover.
+    """
+    interrupt_on_signals()
+    site: Site = (
+        ComposeSite(exchange) if exchange else ServedSite(DataFolder(data.expanduser().resolve()))
+    )
+    with exit_on_error(), ExitStack() as stack:
+        consent = steps.Consent(validate_reason(reason), accept_loss, accept_former_key)
+        named, backup = _sort_paths(site, keys, backup)
+        findings = Findings() if rehearse else _look_at(site)
+        if findings.is_whole and findings.settings is not None and not (backup or vault):
+            _leave_as_it_is(site)
+            return
+        copy = _open_keys(stack, site, named, policy, is_rehearsal=rehearse)
+        if exchange or rehearsal_redis:
+            trust_certificates(copy)
+        beside = (named or site.secrets).absolute().parent / SETTINGS_COPY
+        own = choose_settings(None if rehearse else site, settings, beside)
+        # The settings in the copy may be the only ones that name the backups' folder.
+        leading = own if own.name else choose_settings(None, None, copy.folder / SETTINGS_COPY)
+        if not rehearse:
+            site.check(leading)
+            copy.check_fits(site.secrets)
+        scratch = stack.enter_context(
+            scratch_folder("thidua-recover-", Path(temporary_folder()), stop_rehearsal)
+        )
+        is_elsewhere = rehearse and named is not None
+        folders = BackupFolders(None, None, None) if is_elsewhere else site.backup_folders(leading)
+        _set_environment(copy, leading, is_alone=rehearse or not exchange)
+        request = Request(
+            keys=copy,
+            backup=backup,
+            settings=own,
+            vault=vault and choose_vault_backup(vault),
+            may_use_root_key=rehearse or not without_root_key,
+            is_compose=bool(exchange),
+            is_rehearsal=rehearse,
+            findings=findings,
+            own_log=None if rehearse else verify_own_log(site.stores, findings, copy),
+            folders=folders,
+            has_vault=not rehearse and site.stores.vault.exists(),
+        )
+        plan = make_plan(request, scratch)
+        if rehearse:
+            _show(plan, consent, is_rehearsal=True)
+            steps.rehearse(copy, plan, consent, scratch, rehearsal_redis)
+        elif _agree_on(plan, site, consent, yes=yes, has_named_backup=backup is not None):
+            steps.Recovery(site, copy, named, plan, consent, request.own_log, scratch).run()
+    if rehearse:
+        _end_rehearsal(plan)
+
+
+def _sort_paths(
+    site: Site, first: Path | None, second: str | None
+) -> tuple[Path | None, str | None]:
+    """Return the copy of the keys and the backup. On a machine that has its keys, a single path may be either."""
+    if first is None:
+        return None, None
+    folder = first.parent if first.is_file() else first
+    if second is None and (site.stores.home / RECORD).exists() and not is_keys_copy(folder):
+        return None, str(first)
+    return folder.absolute(), second
+
+
+def _look_at(site: Site) -> Findings:
+    findings = read_files(site)
+    with site.asking_redis() as answers:
+        if answers:
+            return replace(findings, redis=read_redis(site, findings.sealed))
+    return findings
+
+
+def _open_keys(
+    stack: ExitStack, site: Site, named: Path | None, policy: Path | None, *, is_rehearsal: bool
+) -> KeysCopy:
+    if named is not None:
+        copy = stack.enter_context(open_keys(named, policy))
+        if is_rehearsal:
+            return copy
+        return replace(copy, machines_root_key=site.stores.home / "keys" / ROOT_KEY_FILE)
+    if read_files(site).missing_keys:
+        raise KeysNeededError(site)
+    return KeysCopy(site.secrets, policy)
+
+
+def _leave_as_it_is(site: Site) -> None:
+    echo(
+        both(
+            "Máy này có đủ sổ, khóa và thiết lập, nên không cần khôi phục.",
+            "This machine has its log, keys and settings, so nothing needs recovering.",
+        )
+    )
+    site.finish(None, can_start=True)
+
+
+def _set_environment(keys: KeysCopy, settings: SiteSettings, *, is_alone: bool) -> None:
+    """Point this process at the log's buckets. If it *is alone*, no store that the shell names is kept."""
+    given = {**os.environ, **settings.values}
+    if is_alone:
+        for name in [name for name in os.environ if name.startswith("THIDUA_")]:
+            if name != LANGUAGE_VARIABLE:
+                del os.environ[name]
+    for name, secret in _BUCKETS.items():
+        url = keys.read_secret(secret) or given.get(name, "")
+        if url:
+            os.environ[name] = url
+        elif file := given.get(f"{name}_FILE"):
+            os.environ[f"{name}_FILE"] = file
+
+
+def _show(plan: Plan, consent: steps.Consent, *, is_rehearsal: bool) -> None:
+    lines = [*plan.describe(WallClock().now())]
+    heading = both("KHÔI PHỤC THỬ", "REHEARSAL")
+    if not is_rehearsal:
+        heading = both("KẾ HOẠCH KHÔI PHỤC", "RECOVERY PLAN")
+        lines += plan.describe_installation()
+    for line in ("", heading, *lines):
+        echo(line)
+    if plan.restores and plan.choice and plan.choice.has_former_key and not consent.former_key:
+        raise FormerKeyError(Path(plan.choice.backup.name))
+
+
+def _agree_on(
+    plan: Plan, site: Site, consent: steps.Consent, *, yes: bool, has_named_backup: bool
+) -> bool:
+    """Show the plan and ask, unless it only finishes an earlier run. Return whether there is anything to do."""
+    found = plan.findings
+    if found.mark is not None and not plan.may_lose and not found.missing_keys:
+        echo(
+            both(
+                "Lần chạy trước đã khôi phục xong sổ; chỉ làm nốt các bước còn lại.",
+                "The previous run has restored the log; only the remaining steps are taken.",
+            )
+        )
+        return True
+    lacks_settings = found.settings is None and plan.settings.name is not None
+    if found.is_whole and not (plan.restores or lacks_settings or plan.vault):
+        if has_named_backup:
+            why = both(
+                f"đến mục {found.end}, và bản sao lưu không nối tiếp sổ đó",
+                f"to entry {found.end}, which the backup does not continue",
+            )
+            raise InstalledError(site.archive, why)
+        _leave_as_it_is(site)
+        return False
+    _show(plan, consent, is_rehearsal=False)
+    if plan.choice and plan.loss and not consent.loss:
+        raise LossNotAcceptedError(plan.choice.backup.name)
+    question = both("Khôi phục theo kế hoạch này?", "Recover by this plan?")
+    prompt = localised(concat(question, " (y: ", both("có", "yes"), ")"))
+    if not (yes or typer.confirm(prompt, err=True)):
+        echo(both("Chưa ghi gì.", "Nothing was written."))
+        raise typer.Exit(1)
+    return True
+
+
+def _end_rehearsal(plan: Plan) -> None:
+    """Say that the rehearsal is over. It fails if a real recovery would have given up entries."""
+    echo(
+        both(
+            "Đã xóa bản khôi phục thử; không đổi gì khác.",
+            "The test copy is removed; nothing else was changed.",
+        )
+    )
+    if not plan.uses_root_key:
+        echo(
+            "  ! "
+            + both(
+                "Bản sao khóa này không có khóa gốc còn hiệu lực.",
+                "This copy of the keys has no active root key.",
+            )
+        )
+    if plan.choice and plan.choice.damaged:
+        echo(
+            both(
+                "KHÔNG ĐẠT: có bản sao lưu bị hỏng; hãy sao lưu lại.",
+                "FAILED: a backup is damaged; make a new one.",
+            ),
+            err=True,
+        )
+        raise typer.Exit(EXIT_FAILS)

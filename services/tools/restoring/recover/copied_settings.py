@@ -1,0 +1,24 @@
+"""Prints the settings in a copy of the keys. ``deploy/recover`` needs them first, because they name the folders that it mounts."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+import typer
+
+from services.caretaker.backups.manifest import SETTINGS_COPY
+from services.tools.restoring.recover.keys_copy import open_keys
+from services.tools.running.log_commands import exit_on_error
+
+
+def print_settings(keys: Path) -> None:
+    """Print the settings in the copy *keys*, or nothing if it has none."""
+    with exit_on_error(), open_keys(keys, None) as copy:
+        settings = copy.folder / SETTINGS_COPY
+        if settings.is_file():
+            sys.stdout.buffer.write(settings.read_bytes())
+
+
+if __name__ == "__main__":
+    typer.run(print_settings)

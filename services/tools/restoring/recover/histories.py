@@ -1,0 +1,158 @@
+"""
+The histories that a set of backups hold, and the one to continue.
+
+Names and dates may come from a wrong clock. After a restore, the old machine's last backups are longer than the
+new one's first, but hold a history that was given up.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from itertools import chain, islice
+from pathlib import Path
+from tempfile import mkdtemp
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.archive.restores import announced_positions
+from services.caretaker.backups.history import LogEnd
+from services.caretaker.backups.manifest import ARCHIVE, MANIFEST, InvalidBackupError, check_paths
+from services.caretaker.backups.redis_state import FILE as REDIS
+from services.caretaker.backups.redis_state import parse_snapshot
+from services.tools.restoring.recover.sources import read_checked
+from thidua.clock import parse_instant
+from thidua.language import both
+from thidua.log import EntryError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.merkle import leaf_hash, root_of
+from thidua.tlog.tiles import TileFolder
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from datetime import datetime
+
+    from services.caretaker.backups.manifest import Manifest
+    from services.tools.restoring.recover.sources import Source
+
+DAMAGE: Final = (ArchiveFaultError, ArchiveUnreadableError, EntryError, PermissionError)
+
+
+class Backup(NamedTuple):
+    name: str
+    manifest: Manifest
+
+    @property
+    def position(self) -> int:
+        return self.manifest.log.position
+
+    @property
+    def end(self) -> LogEnd:
+        return LogEnd.of_backup(self.manifest)
+
+    @property
+    def made(self) -> datetime:
+        return parse_instant(self.manifest.made)
+
+
+class Damaged(NamedTuple):
+    """A backup that cannot be used, with the ``end`` of its log and its ``unsealed`` entries as far as they can be read."""
+
+    name: str
+    fault: Exception
+    end: LogEnd | None = None
+    unsealed: Sequence[bytes] = ()
+
+    def is_part_of(self, leaves: Sequence[bytes]) -> bool:
+        """Return whether it is proven that the log with these *leaves* has every entry of this backup."""
+        return self.end is not None and begins_with(leaves, self.end, self.unsealed)
+
+
+def begins_with(leaves: Sequence[bytes], end: LogEnd, unsealed: Sequence[bytes]) -> bool:
+    """Return whether the log with these *leaves* begins with the one that has this *end* and these *unsealed* entries."""
+    if end.position > len(leaves):
+        return False
+    if list(leaves[end.sealed : end.position]) != list(map(leaf_hash, unsealed)):
+        return False
+    return root_of(list(leaves[: end.sealed])).hex() == end.root
+
+
+@dataclass(slots=True)
+class History:
+    """The log of the first of ``backups``, which the others begin."""
+
+    archive: TileFolder
+    unsealed: Sequence[bytes]
+    backups: list[Backup] = field(default_factory=list)
+    leaves: list[bytes] = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.leaves = [leaf_hash(raw) for _, raw in self.entries(0)]
+
+    def entries(self, after: int) -> Iterator[tuple[int, bytes]]:
+        size = self.archive.size
+        unsealed = islice(enumerate(self.unsealed, size + 1), max(0, after - size), None)
+        return chain(self.archive.entries(min(after, size)), unsealed)
+
+    def unsealed_of(self, backup: Backup) -> list[bytes]:
+        """Return the entries that one of ``backups`` has beyond its archive."""
+        end = backup.end
+        return [raw for _, raw in islice(self.entries(end.sealed), end.position - end.sealed)]
+
+    def supersedes(self, other: History) -> bool:
+        """Return whether this history records a restore to where the two part, and the *other* none since."""
+        pairs = zip(self.leaves, other.leaves, strict=False)
+        shared = next((at for at, (ours, theirs) in enumerate(pairs) if ours != theirs), None)
+        if shared is None or any(True for _ in announced_positions(other.entries(shared))):
+            return False
+        return any(position <= shared for position in announced_positions(self.entries(shared)))
+
+
+def read_histories(
+    source: Source, backups: Sequence[Backup], scratch: Path, now: datetime
+) -> tuple[list[History], list[Damaged]]:
+    """Sort *backups* into histories, in each of which the best comes first. Nothing is verified yet."""
+
+    def preference(backup: Backup) -> tuple[int, bool, datetime]:
+        return backup.position, backup.made <= now, backup.made
+
+    histories: list[History] = []
+    damaged = []
+    for backup in sorted(backups, key=preference, reverse=True):
+        unsealed: Sequence[bytes] = ()
+        try:
+            unsealed = _read_unsealed(source, backup)
+            continuing = [one for one in histories if begins_with(one.leaves, backup.end, unsealed)]
+            if not continuing:
+                continuing = [History(_copy_archive(source, backup, scratch), unsealed)]
+                histories += continuing
+        except DAMAGE as fault:
+            damaged.append(Damaged(backup.name, fault, backup.end, unsealed))
+            continue
+        for history in continuing:
+            history.backups.append(backup)
+    return histories, damaged
+
+
+def current_history(histories: Sequence[History]) -> History | None:
+    """Return the history that supersedes all others, or ``None`` if none does."""
+    for history in histories:
+        if all(history.supersedes(other) for other in histories if other is not history):
+            return history
+    return None
+
+
+def _read_unsealed(source: Source, backup: Backup) -> list[bytes]:
+    file = next((one for one in backup.manifest.files if one.path == REDIS), None)
+    if file is None:
+        raise InvalidBackupError(MANIFEST, REDIS, both("không có", "is missing"))
+    return parse_snapshot(read_checked(source, backup.name, file)).entries
+
+
+def _copy_archive(source: Source, backup: Backup, scratch: Path) -> TileFolder:
+    folder = Path(mkdtemp(dir=scratch))
+    check_paths(backup.manifest.files)
+    for file in backup.manifest.files:
+        if file.path.startswith(f"{ARCHIVE}/"):
+            path = folder / file.path
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(read_checked(source, backup.name, file))
+    return TileFolder(folder / ARCHIVE, backup.manifest.log.sealed)

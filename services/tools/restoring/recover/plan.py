@@ -1,0 +1,209 @@
+"""What a recovery is about to do, as the operator reads it before she agrees."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from services.notifications.smtp import single_line
+from services.tools.monitoring.doctor import redact_secrets
+from services.tools.restoring.recover.choice import (
+    describe_backup,
+    describe_damage,
+    describe_unreadable,
+)
+from services.tools.restoring.recover.sources import format_moment
+from thidua.language import both, concat, labelled
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+    from datetime import datetime
+    from pathlib import Path
+
+    from services.tools.restoring.recover.choice import Choice
+    from services.tools.restoring.recover.findings import Findings
+    from services.tools.restoring.recover.site_settings import SiteSettings
+
+_WIDTH: Final = 28
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """
+    A recovery of the log ``origin`` on a machine with these ``findings``.
+
+    Without a ``choice``, the log is the machine's own, or comes from the ``commit_point`` alone. ``usual_settings``
+    are left out of the description.
+    """
+
+    origin: str
+    fingerprint: str
+    findings: Findings
+    choice: Choice | None
+    commit_point: str | None
+    witnesses: tuple[str, ...]
+    settings: SiteSettings
+    usual_settings: Mapping[str, str]
+    vault: Path | None
+    has_vault: bool
+    uses_root_key: bool
+
+    @property
+    def restores(self) -> bool:
+        """Whether the log comes from elsewhere. Otherwise the machine keeps its own."""
+        return self.findings.gives_way_to(self.choice.leaves if self.choice else None)
+
+    @property
+    def may_lose(self) -> bool:
+        return self.restores or self.findings.lacks_entries_in_redis
+
+    @property
+    def loss(self) -> str | None:
+        """The entries that only a damaged backup may have, or ``None`` if none are given up."""
+        if self.choice is None or not self.choice.damaged or self.commit_point or not self.may_lose:
+            return None
+        first = max(self.choice.backup.position, self.findings.sealed) + 1
+        ends = [one.end.position if one.end else 0 for one in self.choice.damaged]
+        if min(ends) < first:
+            return both(
+                "các mục chỉ có ở bản hỏng, nếu có", "any entries that only a damaged backup has"
+            )
+        if max(ends) == first:
+            return both(f"mục {first}", f"entry {first}")
+        return both(f"các mục {first}–{max(ends)}", f"entries {first}–{max(ends)}")
+
+    def describe(self, now: datetime) -> Iterator[str]:
+        yield _row("sổ", "log", self.origin)
+        yield _row("mã nhận dạng", "fingerprint", self.fingerprint)
+        yield from self._describe_machine()
+        if self.choice is not None and self.restores:
+            yield from self._describe_choice(self.choice, now)
+        if self.choice is not None:
+            yield from self._describe_others(self.choice)
+        if self.commit_point and self.may_lose:
+            rest = both("đọc đến mục cuối cùng", "read to its last entry")
+            yield _row("điểm chốt", "commit point", f"{self.commit_point}: ", rest)
+        if self.witnesses and self.restores:
+            yield _row("hỏi nhân chứng", "witnesses to ask", ", ".join(self.witnesses))
+        if self.vault or (self.restores and not self.has_vault):
+            none = both(
+                "không khôi phục; muốn có, thêm --vault", "not restored; add --vault for that"
+            )
+            yield _row("kho dữ liệu cá nhân", "vault", self.vault or none)
+
+    def _describe_machine(self) -> Iterator[str]:
+        found = self.findings
+        if found.has_log:
+            fate = both("giữ nguyên", "it is kept")
+            if self.restores:
+                fate = both(
+                    "được thay bằng bản sao lưu, vốn có đủ các mục đó và mới hơn",
+                    "it gives way to the backup, which has all of them and more",
+                )
+            reach = both(f"đến mục {found.end}", f"to entry {found.end}")
+            yield _row("sổ hiện có", "log here", reach, "; ", fate)
+        if self.restores and found.redis is None:
+            yield _row(
+                "Redis",
+                "Redis",
+                both(
+                    "chưa đọc được; nếu còn mục mà bản sao lưu không có, sổ trong Redis được giữ nguyên",
+                    "not read yet; if it has entries that the backup lacks, its log is kept instead",
+                ),
+            )
+        if self.restores:
+            return
+        if not found.sealed:
+            yield _row(
+                "kho lưu",
+                "archive",
+                both(
+                    "đã mất; sẽ dựng lại từ Redis và bản sao lưu",
+                    "lost; rebuilt from Redis and the backup",
+                ),
+            )
+        if found.lacks_entries_in_redis:
+            yield _row(
+                "Redis",
+                "Redis",
+                both(
+                    "thiếu mục; sẽ nạp lại từ kho lưu, mất phần chỉ có trong Redis",
+                    "lacks entries; refilled from the archive, which loses what only Redis held",
+                ),
+            )
+        elif found.redis is not None and found.redis.has_lost_files:
+            yield _row(
+                "Redis",
+                "Redis",
+                both(
+                    "đang chạy nhưng mất tệp; sẽ ghi lại",
+                    "runs without its files; they are written again",
+                ),
+            )
+        if found.missing_keys:
+            yield _row("khóa", "keys", both("lấy lại từ bản sao khóa", "taken from the copy"))
+
+    def describe_installation(self) -> Iterator[str]:
+        """Describe what only a real recovery does."""
+        use = both(
+            "không dùng; cơ quan chủ trì sẽ tự ghi nhận việc khôi phục",
+            "not used; the authority records the restore itself",
+        )
+        if self.uses_root_key:
+            use = both(
+                "chỉ dùng để ghi nhận việc khôi phục, không lưu trên máy này",
+                "used only to record the restore, and not stored on this machine",
+            )
+        if self.may_lose:
+            yield _row("khóa gốc", "root key", use)
+        if self.findings.settings is not None and (
+            self.findings.has_record or self.findings.has_log
+        ):
+            return
+        defaults = both("không có tệp; dùng giá trị mặc định", "no file; the defaults apply")
+        yield _row("thiết lập", "settings", self.settings.name or defaults)
+        for name, value in self.settings.closed_by(None).values.items():
+            if self.usual_settings.get(name) != value:
+                yield redact_secrets(f"    {name}={single_line(value)}")
+        if self.findings.has_record or self.findings.has_log:
+            return
+        yield "! " + both(
+            "Hệ thống cũ phải dừng hẳn: hai hệ thống dùng chung khóa sẽ ghi thành hai sổ khác nhau.",
+            "The old system must stay stopped for good: two systems with the same keys write two different logs.",
+        )
+
+    def _describe_choice(self, choice: Choice, now: datetime) -> Iterator[str]:
+        backup = choice.backup
+        yield _row("bản sao lưu", "backup", backup.name)
+        future = both(
+            " (ở tương lai: đồng hồ máy cũ hoặc máy này sai)",
+            " (in the future: the old machine's clock or this one is wrong)",
+        )
+        yield _row(
+            "lập lúc", "made at", format_moment(backup.made), future if backup.made > now else ""
+        )
+        arrival = format_moment(choice.last_arrival)
+        yield _row("mục cuối", "last entry", f"{backup.position} ({arrival})")
+
+    def _describe_others(self, choice: Choice) -> Iterator[str]:
+        for name in choice.unreadable:
+            yield concat("  – ", describe_unreadable(name))
+        for other in choice.superseded:
+            why = both(
+                "bỏ qua, vì lần khôi phục trước đã bỏ lịch sử này",
+                "passed over, because an earlier restore gave up its history",
+            )
+            yield concat("  – ", describe_backup(other), "; ", why)
+        for damaged in choice.damaged:
+            yield concat("  ! ", describe_damage(damaged))
+        if self.loss:
+            yield concat(
+                "  ! ",
+                both("Làm tiếp sẽ mất", "Going on gives up"),
+                ": ",
+                self.loss,
+            )
+
+
+def _row(vi: str, en: str, *values: object) -> str:
+    return labelled(both(vi, en), _WIDTH, *values)

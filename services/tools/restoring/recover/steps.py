@@ -1,0 +1,267 @@
+"""The steps of a recovery or a rehearsal that follow its plan. They are those of ``restore``, ``repair`` and ``vault restore``."""
+
+from __future__ import annotations
+
+import os
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import make_url
+
+from services.common.access.mode import read_mode, store_mode
+from services.common.installation.scratch import folder_for_keys
+from services.common.vault import VaultInUseError
+from services.notifications.backup import has_addresses
+from services.tools.backing_up.backup_command import BackupSettings
+from services.tools.backing_up.vault_command import restore as restore_vault
+from services.tools.installing.provisioning.secrets_folder import FOUNDING
+from services.tools.restoring.recover.findings import read_files, read_redis
+from services.tools.restoring.recover.next_steps import Outcome, describe_next_steps
+from services.tools.restoring.recover.own_log import (
+    check_redis_belongs,
+    last_arrival,
+    rebuild_archive,
+    refill,
+    verify_own_log,
+)
+from services.tools.restoring.recover.sites import temporary_stores
+from services.tools.restoring.recover.sources import format_moment
+from services.tools.restoring.recover.surroundings import survey
+from services.tools.restoring.restore_command import OPENING, format_contents, run_restore
+from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, chown_to_folder_owner
+from services.tools.restoring.steps.restored_access import restored_mode
+from services.tools.restoring.steps.unfinished_restore import RECOVERY_MARK, unfinished_position
+from thidua.atomic_files import write_whole
+from thidua.cli.terminal import echo
+from thidua.errors import RejectError, ThiduaError
+from thidua.language import both, concat, join
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from services.tools.restoring.recover.findings import Findings
+    from services.tools.restoring.recover.keys_copy import KeysCopy
+    from services.tools.restoring.recover.plan import Plan
+    from services.tools.restoring.recover.site_settings import SiteSettings
+    from services.tools.restoring.recover.sites import Site
+    from services.tools.restoring.steps.restore_log import LogToRestore
+
+
+class MachineChangedError(RejectError):
+    """The machine is no longer as it was when the plan was made."""
+
+    remedy = both(
+        "Hãy chạy lại lệnh để xem kế hoạch mới.", "Run the command again to see a new plan."
+    )
+
+    def __init__(self) -> None:
+        super().__init__(
+            both(
+                "Dữ liệu của máy đã thay đổi từ lúc lập kế hoạch, nên sổ không bị đổi gì.",
+                "The machine's data has changed since the plan was made, so the log was left as it is.",
+            )
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Consent:
+    """What the operator has allowed beyond the plan, and her reason for the log."""
+
+    reason: str
+    loss: bool
+    former_key: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Recovery:
+    """
+    A plan that the operator has agreed to.
+
+    ``own_log`` is the machine's verified archive, if it has one. ``named_keys`` is the copy that she gave.
+    """
+
+    site: Site
+    keys: KeysCopy
+    named_keys: Path | None
+    plan: Plan
+    consent: Consent
+    own_log: LogToRestore | None
+    scratch: Path
+
+    def run(self) -> None:
+        """Install the keys and settings that are missing, and bring back the log and the vault."""
+        site = self.site
+        found = self.plan.findings
+        with site.locked():
+            if not read_files(site).has_same_files(found):
+                raise MachineChangedError
+            had_mode = read_mode(site.stores.home) is not None
+            outcome = found.mark or Outcome(
+                since="?",
+                may_have_lost=False,
+                has_older_addresses=False,
+                is_new_machine=not (found.has_record or found.has_log),
+            )
+            outcome = self._mark(outcome, stage="restoring")
+            # Closed from the start, so that no interruption leaves the site open.
+            closed = self.plan.settings.closed_by(site.closing_line(self.plan.settings))
+            with site.prepared(self.keys, closed) as variables:
+                os.environ.update(variables)
+                with self._undone_if_refused():
+                    outcome = self._bring_back_log(outcome, had_mode=had_mode)
+                self._finish(self._mark(outcome, stage="restored"), closed)
+
+    @contextmanager
+    def _undone_if_refused(self) -> Iterator[None]:
+        """Let a machine whose log is whole start as before, if a witness or a check refuses before anything is replaced."""
+        try:
+            yield
+        except ThiduaError:
+            if self.plan.findings.is_whole and unfinished_position(self.site.archive) is None:
+                self.site.write_settings(self.plan.settings)
+                (self.site.archive / RECOVERY_MARK).unlink()
+            raise
+
+    def _bring_back_log(self, outcome: Outcome, *, had_mode: bool) -> Outcome:
+        stores = self.site.stores
+        found = read_files(self.site)
+        redis = read_redis(self.site, found.sealed)
+        check_redis_belongs(stores, redis, self.keys)
+        found = replace(found, redis=redis)
+        choice = self.plan.choice
+        if found.gives_way_to(choice.leaves if choice else None):
+            if not self.plan.restores:
+                raise MachineChangedError
+            return self._restore_log(outcome)
+        echo(
+            both(
+                f"Giữ nguyên sổ trên máy này, đến mục {found.end}.",
+                f"This machine's log is kept, to entry {found.end}.",
+            )
+        )
+        backup = choice.folder if choice and found.agrees_with(choice.leaves) else None
+        if not had_mode:
+            self._settle_access(backup, found.end)
+        if not found.sealed:
+            rebuild_archive(stores, backup, self.scratch)
+        elif found.lacks_entries_in_redis:
+            outcome = self._refill_redis(outcome, found)
+        return outcome.model_copy(update={"can_start": not found.missing_keys})
+
+    def _restore_log(self, outcome: Outcome) -> Outcome:
+        choice = self.plan.choice
+        outcome = self._mark(
+            outcome,
+            since="?" if choice is None else format_moment(choice.backup.made),
+            may_have_lost=True,
+            has_older_addresses=not has_addresses(self.site.stores.root / "notifications"),
+        )
+        result = _restore(
+            self.plan,
+            self.consent,
+            self.keys,
+            self.site.secrets / FOUNDING,
+            root_key=self._root_key or self.scratch / "no-root-key.pem",
+            replaces_log=True,
+            report=partial(_format_report, both("ĐÃ KHÔI PHỤC", "RESTORED")),
+        )
+        return Outcome.model_validate(outcome.model_dump() | result)
+
+    def _refill_redis(self, outcome: Outcome, found: Findings) -> Outcome:
+        log = self.own_log
+        if log is None or log.archived_entry_count != found.sealed:
+            log = verify_own_log(self.site.stores, found, self.keys)
+        assert log is not None  # noqa: S101 - the machine has an archive
+        had_lost = outcome.may_have_lost
+        since = outcome.since if had_lost else last_arrival(log)
+        outcome = self._mark(outcome, since=since, may_have_lost=True)
+        has_lost, is_announced = refill(self.site.stores, log, self.consent.reason, self._root_key)
+        changes = {"may_have_lost": has_lost or had_lost, "announced": is_announced}
+        return outcome.model_copy(update=changes)
+
+    @property
+    def _root_key(self) -> Path | None:
+        return self.keys.root_key if self.plan.uses_root_key else None
+
+    def _settle_access(self, backup: Path | None, position: int) -> None:
+        """Store the mode in place of the copy's, which may be older than a decision to close the log."""
+        home = self.site.stores.home
+        decision = restored_mode(backup, position, home)
+        store_mode(home, decision.mode)
+        if decision.reason:
+            echo(concat("  ! ", decision.notice(OPENING)))
+
+    def _finish(self, outcome: Outcome, closed: SiteSettings) -> None:
+        site = self.site
+        _restore_vault(self.plan.vault, os.environ)
+        if not outcome.may_have_lost:
+            # An earlier recovery may have closed the site, and only its operator opens that.
+            was_interrupted = self.plan.findings.mark is not None
+            site.write_settings(closed.closed_by(None) if was_interrupted else self.plan.settings)
+        surroundings = survey(site, closed, self.keys, self.named_keys)
+        steps = describe_next_steps(site, closed, outcome, surroundings)
+        self._mark(outcome, stage="starting")
+        site.finish(join("\n", ("", *steps)), can_start=outcome.can_start)
+
+    def _mark(self, outcome: Outcome, **changes: object) -> Outcome:
+        outcome = outcome.model_copy(update=changes)
+        path = self.site.archive / RECOVERY_MARK
+        write_whole(path, outcome.model_dump_json().encode())
+        # Under Compose, another user's start reads it.
+        path.chmod(PUBLIC_FILE_MODE)
+        return outcome
+
+
+def rehearse(
+    keys: KeysCopy, plan: Plan, consent: Consent, scratch: Path, redis_url: str | None
+) -> None:
+    """Restore the log and the vault into *scratch*."""
+    with folder_for_keys() as secrets, temporary_stores(scratch, redis_url) as variables:
+        keys.install(secrets)
+        os.environ.update(variables)
+        heading = both("ĐÃ KHÔI PHỤC THỬ", "RESTORED AS A TEST")
+        report = partial(_format_report, heading)
+        _restore(plan, consent, keys, secrets / FOUNDING, is_rehearsal=True, report=report)
+        _restore_vault(plan.vault, variables)
+
+
+def _restore(
+    plan: Plan, consent: Consent, keys: KeysCopy, home: Path, **options: Any
+) -> dict[str, Any]:
+    return run_restore(
+        None if plan.choice is None else plan.choice.folder,
+        BackupSettings.with_overrides(origin="unknown"),
+        reason=consent.reason,
+        verify=True,
+        accept_loss=consent.loss,
+        accept_former_key=consent.former_key,
+        access=None,
+        keys=None,
+        policy=keys.policy_file,
+        home=home,
+        as_json=False,
+        **options,
+    )
+
+
+def _format_report(heading: str, result: dict[str, Any]) -> Iterator[str]:
+    yield ""
+    yield heading
+    yield from format_contents(result)
+
+
+def _restore_vault(backup: Path | None, variables: Mapping[str, str]) -> None:
+    if backup is None:
+        return
+    url = variables["THIDUA_VAULT_URL"]
+    echo(concat(both("Kho dữ liệu cá nhân", "The vault"), ":"))
+    try:
+        restore_vault(backup, Path(variables["THIDUA_REDIS_URL_FILE"]), url)
+    except VaultInUseError:
+        echo(both("đã có dữ liệu, nên giữ nguyên", "already has data, which is kept"))
+    folder = Path(make_url(url).database or "").parent
+    if folder.stat().st_uid != os.geteuid():
+        chown_to_folder_owner(folder)

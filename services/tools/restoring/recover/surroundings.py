@@ -1,0 +1,63 @@
+"""The copies off the machine and the vault of a recovered installation."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from services.caretaker.backups.destination import is_confirmed, log_identifier
+from services.caretaker.backups.schedule.backup_rules import keys_copy_warning
+from services.caretaker.backups.schedule.backup_state import COPIES_FILE, Copies, read_record
+from services.caretaker.backups.schedule.off_machine import (
+    SameDiskError,
+    check_other_disk,
+    resume_confirmation,
+)
+from services.common.installation.key_digests import key_digests
+from services.common.installation.reaching import FolderSilentError, reach
+from services.tools.restoring.recover.next_steps import Surroundings
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from services.tools.restoring.recover.keys_copy import KeysCopy
+    from services.tools.restoring.recover.site_settings import SiteSettings
+    from services.tools.restoring.recover.sites import Site
+
+_BACKUP_FOLDERS: Final = ("THIDUA_BACKUPS", "THIDUA_BACKUP_DIR")
+
+
+def survey(site: Site, settings: SiteSettings, keys: KeysCopy, copy: Path | None) -> Surroundings:
+    """
+    Return what the closing list depends on. *copy* is the copy of the keys that the operator has named.
+
+    A backup folder that was confirmed for this log, and is on another disk here too, is confirmed again.
+    """
+    stores = site.stores
+    scheduled = site.backup_folders(settings).scheduled
+    identifier = log_identifier(stores.home) or ""
+
+    def read_copies(folder: Path) -> Copies | None:
+        with suppress(SameDiskError):
+            check_other_disk(folder, (stores.home, site.archive))
+            resume_confirmation(stores.home, folder)
+        return read_record(Copies, folder / COPIES_FILE, identifier)
+
+    copies = None
+    if scheduled is not None:
+        with suppress(OSError, FolderSilentError):
+            copies = reach(scheduled, lambda: read_copies(scheduled))
+    is_asked = keys_copy_warning(
+        copies or Copies(log=identifier), key_digests(stores.home), stores.installation
+    )
+    named = (settings.values.get(name, "") for name in _BACKUP_FOLDERS)
+    outside = next((folder for folder in named if folder.startswith("/")), None)
+    has_bucket = (
+        keys.read_secret("backup_bucket_url") or "THIDUA_BACKUP_BUCKET_URL" in settings.values
+    )
+    return Surroundings(
+        has_vault=stores.vault.exists(),
+        keeps_backups_elsewhere=bool(has_bucket) or is_confirmed(stores.home),
+        unconfirmed_folder=None if is_confirmed(stores.home) else outside,
+        unconfirmed_keys=str(copy) if copy and is_asked else None,
+    )

@@ -1,0 +1,119 @@
+"""The check that Redis, the archive and the read models still agree on how long the log is."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import MetaData
+from sqlalchemy.exc import SQLAlchemyError
+
+from services.archive.restores import Restore
+from services.caretaker.health.damage import Damage, NoIntactCopyError
+from services.reporting.engine.database import (
+    all_generations,
+    has_bookkeeping_tables,
+    open_engine,
+    read_transaction,
+    sqlite_url,
+)
+from services.tools.restoring.repair.archive_files import (
+    SIGNATURES_LOSS,
+    newest_checkpoint,
+    rebuild_tree,
+)
+from services.tools.restoring.repair.databases import READ_MODELS, set_database_aside
+from services.tools.restoring.repair.redis_files import REDIS_LOSS
+from services.tools.running.log_commands import restore_log
+from thidua.language import both
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from sqlalchemy import Engine
+
+    from services.tools.restoring.repair.stores import Stores
+
+REASON: Final = "Tệp dữ liệu của Redis bị hỏng hoặc mất"
+
+
+def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
+    """Yield a lost archive, and a Redis that lacks entries. *reason* is recorded in the log by the repair."""
+    followed = stores.ask_redis(lambda log: log.client.hget(log.names.followed, "archive"))
+    # One of several hosts may join with an empty archive.
+    if not stores.archive.position and int(followed or 0) and not stores.has_several_hosts:
+        repair_archive = partial(restore_lost_archive, stores)
+        yield Damage(stores.archive.public, repair_archive, SIGNATURES_LOSS, is_lost=True)
+    # Redis is read last, because the log may be growing.
+    sealed = stores.archive.position
+    projected = _projected_position(stores)
+    tail = stores.ask_redis(lambda log: log.tail())
+    known = max(sealed, projected)
+    # With a commit point, the deciding services refill Redis themselves.
+    if not sealed or tail >= known or stores.ask_redis(lambda log: log.has_commit_point()):
+        return
+
+    def repair() -> None:
+        if tail < sealed:
+            restore_log(stores.archive.folder, reason, stores.redis_url, home=stores.home)
+        else:
+            marker: Any = Restore(tail, reason).marker()
+            stores.ask_redis(lambda log: log.client.hset(log.names.meta, mapping=marker))
+        delete_read_models_beyond(stores, max(tail, sealed))
+
+    fault = both(
+        f"Redis chỉ còn {tail} trong {known} mục, đã niêm phong {sealed}; cần khôi phục",
+        f"Redis has {tail} of {known} entries, and {sealed} are sealed; restore it",
+    )
+    folder = stores.root / "redis" / "appendonlydir"
+    commands = [*folder.glob("*.incr.aof"), *folder.parent.glob("*.aof")]
+    path = max(commands, default=folder) if tail else folder
+    yield Damage(path, repair, REDIS_LOSS, fault, is_lost=not tail)
+
+
+def restore_lost_archive(stores: Stores) -> None:
+    """Bring back the newest backup's archive, if any. The archive process then seals the later entries again."""
+    checkpoint = newest_checkpoint(stores)
+    size = checkpoint.size if checkpoint else 0
+    if stores.ask_redis(lambda log: log.outline()).first > size + 1:
+        raise NoIntactCopyError(stores.archive.public)
+    if checkpoint:
+        rebuild_tree(stores)
+    stores.ask_redis(lambda log: log.client.hset(log.names.followed, "archive", str(size)))
+
+
+def _open_read_models(stores: Stores) -> Engine | None:
+    if (stores.root / READ_MODELS).exists():
+        return open_engine(sqlite_url(stores.root / READ_MODELS))
+    url_file = stores.home.parent / "database_url"
+    if stores.installation.is_compose and url_file.exists():
+        return open_engine(url_file.read_text(encoding="utf-8").strip())
+    return None
+
+
+def _projected_position(stores: Stores) -> int:
+    engine = _open_read_models(stores)
+    if engine is None:
+        return 0
+    try:
+        if not has_bookkeeping_tables(engine):
+            return 0
+        with read_transaction(engine) as connection:
+            return max((item.position for item in all_generations(connection)), default=0)
+    except SQLAlchemyError:
+        # The write gate stays closed until the database answers, and then makes the same comparison.
+        return 0
+    finally:
+        engine.dispose()
+
+
+def delete_read_models_beyond(stores: Stores, position: int) -> None:
+    """Delete the read models if they have followed the log beyond *position*."""
+    if _projected_position(stores) <= position:
+        return
+    set_database_aside(stores, stores.root / READ_MODELS)
+    if (engine := _open_read_models(stores)) is not None:
+        tables = MetaData()
+        tables.reflect(engine)
+        tables.drop_all(engine)
+        engine.dispose()

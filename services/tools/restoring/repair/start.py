@@ -1,0 +1,89 @@
+"""The checks of a start, which repairs what loses nothing and otherwise stops."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from services.caretaker.backups.destination import WrongFolderError, require_folder
+from services.caretaker.health.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
+from services.common.installation.reaching import FolderSilentError
+from services.tools.installing.new_log import RECORD
+from services.tools.restoring.repair import archive_files, configuration, databases
+from services.tools.restoring.repair.inessential import check_usage_records, find_warnings
+from services.tools.restoring.repair.log_keys import check_log_keys
+from services.tools.restoring.repair.redis_files import check_redis_files
+from thidua.atomic_files import write_whole
+from thidua.language import both, concat
+from thidua.tlog.tiles import CHECKPOINT
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable
+
+    from services.caretaker.health.damage import Damage
+    from services.tools.restoring.repair.stores import Stores
+
+    Check = Callable[[Stores], Iterable[Damage]]
+
+CONFIGURATION: Final = (
+    configuration.check_record,
+    check_log_keys,
+    configuration.check_secrets,
+    configuration.check_access_mode,
+    configuration.check_settings,
+)
+DATA: Final = (
+    archive_files.check_archive_state,
+    archive_files.check_archive,
+    databases.check_derived_databases,
+    databases.check_subscriptions,
+    check_usage_records,
+)
+
+
+def check_files(stores: Stores, report: Callable[[str], None]) -> None:
+    """Check every kind of file, which needs no Redis. Raise :class:`DamagedDataError` naming all that need the operator."""
+    # This comes first, because it explains why the checks find no backup.
+    try:
+        require_folder(stores.home, stores.backups_dir)
+    except (FolderSilentError, WrongFolderError, OSError) as error:
+        report(concat(both("Lưu ý", "warning"), ": ", error))
+    checks: list[Check] = [check_redis_files]
+    if has_log(stores):
+        checks += CONFIGURATION
+        # A machine that awaits a restore has only the keys.
+        if stores.archive.public.exists():
+            checks += [*DATA, databases.check_vault]
+    repair_or_stop(stores, checks, report)
+    for warning in update_warnings(stores):
+        report(warning)
+
+
+def has_log(stores: Stores) -> bool:
+    return (stores.home / RECORD).exists() or (stores.archive.public / CHECKPOINT).exists()
+
+
+def repair_or_stop(stores: Stores, checks: Iterable[Check], report: Callable[[str], None]) -> None:
+    """Repair what *checks* find if that needs no consent, and raise :class:`DamagedDataError` for the rest."""
+    remaining = []
+    for check in checks:
+        for damage in check(stores):
+            if damage.loss is None:
+                report(concat(both("Đang sửa", "repairing"), " ", damage))
+                damage.repair()
+            else:
+                remaining.append(damage)
+    if remaining:
+        raise DamagedDataError(remaining, stores.installation)
+
+
+def update_warnings(stores: Stores) -> list[str]:
+    """Return the warnings about inessential files, and store them for the status."""
+    warnings = list(find_warnings(stores))
+    path = stores.root / DAMAGED / WARNINGS_FILE
+    # The system must start on a full disk too.
+    with suppress(OSError):
+        path.unlink(missing_ok=True)
+        if warnings:
+            write_whole(path, "\n".join(warnings).encode())
+    return warnings

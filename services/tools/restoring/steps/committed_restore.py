@@ -1,0 +1,109 @@
+"""The steps of a restore that reads the commit point, either alone or as the continuation of a backup."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from itertools import islice
+from typing import TYPE_CHECKING, Final
+
+from services.archive.store import PUBLIC
+from services.caretaker.backups.evidence_copy import EVIDENCE, evidence_recorded_as_stored
+from services.door.evidence.bucket import BucketStore
+from services.door.evidence.store import FileUsageRecord, store_upload
+from services.tools.restoring.steps.committed_log import read_committed_entries
+from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, copy_tree
+from thidua.atomic_files import write_whole
+from thidua.log import read_entry
+from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
+from thidua.tlog.notes import unsigned
+from thidua.tlog.tiles import CHECKPOINT, WIDTH, TileFolder, kept_path
+from thidua.tlog.writing import TileWriter
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from services.caretaker.backups.redis_state import RedisSnapshot
+    from services.tools.restoring.steps.restore_log import LogToRestore
+    from thidua.tlog.notes import NoteSigner
+    from thidua_server.service.bucket import BucketAddress
+    from thidua_server.service.commit_point import CommitPoint
+
+_ENTRIES_PER_WRITE: Final = 4 * WIDTH
+
+
+def archive_commit_point(
+    commit_point: CommitPoint,
+    restoration: LogToRestore,
+    folder: Path,
+    signer: NoteSigner,
+) -> None:
+    """
+    Verify the whole commit point, write it as an archive in *folder*, and make that the archive of *restoration*.
+
+    The archive continues that of the backup, if there is one, and so keeps its checkpoints and cosignatures.
+    """
+    public, sealed = folder / PUBLIC, restoration.archived_entry_count
+    if sealed:
+        copy_tree(restoration.files.folder, public, PUBLIC_FILE_MODE)
+    writer = TileWriter(public, sealed)
+    entries = read_committed_entries(commit_point, restoration, restoration.entries(0))
+    unsealed = (raw for position, raw in entries if position > sealed)
+    # Pages end at full tiles, so that no incomplete tile is written but the last.
+    while page := list(islice(unsealed, _ENTRIES_PER_WRITE - writer.size % WIDTH)):
+        writer.add(page)
+        writer.write()
+    if writer.size > sealed:
+        checkpoint = unsigned(signer.name, writer.size, writer.root())
+        note = signer._note(checkpoint.text).encode()
+        write_whole(public / LOG_KEY, write_log_key(signer._each[0].public))
+        write_whole(public / kept_path(writer.size), note)
+        write_whole(public / CHECKPOINT, note)
+    restoration.files, restoration.added = TileFolder(public, writer.size), []
+
+
+def add_commit_point(commit_point: CommitPoint, restoration: LogToRestore) -> None:
+    """Verify the whole commit point, and add its later entries to *restoration* unsealed, because no key can sign for them yet."""
+    known = restoration.kept.position
+    entries = read_committed_entries(commit_point, restoration, restoration.entries(0))
+    restoration.added += [raw for position, raw in entries if position > known]
+
+
+def without_logged_events(
+    snapshot: RedisSnapshot, restoration: LogToRestore, position: int
+) -> RedisSnapshot:
+    """
+    Return what remains to be restored of a *snapshot* that was taken at *position* of the log.
+
+    Pending events that have entered the log since are dropped. So are the receipts, which are written again
+    together with the entries.
+    """
+    pending = {event.jws for events in snapshot.waiting.values() for event in events}
+    if pending:
+        for entry in restoration.entries(position):
+            pending.discard(read_entry(*entry).jws or b"")
+    waiting = {
+        service: [event for event in events if event.jws in pending]
+        for service, events in snapshot.waiting.items()
+    }
+    return snapshot.model_copy(update={"waiting": waiting, "receipts": {}})
+
+
+def complete_evidence(
+    address: BucketAddress, restoration: LogToRestore, backup: Path | None
+) -> tuple[int, tuple[str, ...]]:
+    """
+    Upload from the *backup* the files that the log lists but the bucket lacks. Deleted files stay deleted.
+
+    Return the number of listed files that the bucket then has, and the hashes of the missing ones.
+    """
+    listed = {file.sha256 for file in evidence_recorded_as_stored(restoration.entries(0))}
+    store = BucketStore(address)
+    with closing(store.bucket):
+        missing = listed - store.complete_files()
+        if backup is not None:
+            for content in (backup / EVIDENCE / "files").glob("*/*"):
+                if content.name in missing:
+                    for record in (backup / EVIDENCE / "uses" / content.name).glob("[!.]*.json"):
+                        store_upload(store, FileUsageRecord.from_json(record.read_bytes()), content)
+                        missing.discard(content.name)
+    return len(listed - missing), tuple(sorted(missing))

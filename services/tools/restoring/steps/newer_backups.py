@@ -1,0 +1,44 @@
+"""The search for a later backup beside the one that is being restored."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from services.caretaker.backups.history import History, LogEnd
+from services.caretaker.backups.manifest import read_manifest
+from services.caretaker.backups.retention import parse_backup_names
+from thidua.language import both
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+    from services.caretaker.backups.manifest import Manifest
+
+
+def describe_newer_backup(backup: Path, manifest: Manifest) -> str | None:
+    """Return a warning if a scheduled backup in the same folder continues the log of *backup*."""
+    newest = max(_find_continuations(backup.absolute().parent, manifest), default=None)
+    if newest is None:
+        return None
+    position, folder = newest
+    own = manifest.log.position
+    return both(
+        f"Bản sao lưu này dừng ở mục {own}, trong khi bản {folder} có đến mục {position}. Nếu không cố ý chọn bản cũ, hãy làm trống bản cài đặt rồi khôi phục bản kia, trước khi khởi động.",
+        f"This backup ends at entry {own}, but {folder} reaches entry {position}. Unless you chose the older one on purpose, empty the installation and restore that one before you start.",
+    )
+
+
+def _find_continuations(parent: Path, manifest: Manifest) -> Iterator[tuple[int, Path]]:
+    names = []
+    with suppress(OSError):
+        names = parse_backup_names(child.name for child in parent.iterdir())
+    for name in names:
+        folder = parent / str(name)
+        with suppress(ArchiveFaultError, ArchiveUnreadableError, OSError):
+            other = History.of_backup(folder, read_manifest(folder))
+            is_longer = other.position > manifest.log.position
+            if is_longer and other.continues(LogEnd.of_backup(manifest)):
+                yield other.position, folder

@@ -1,0 +1,102 @@
+"""The mark of a restore that has begun to write, by which the next one may replace what it left."""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from services.archive.store import PUBLIC
+from services.common.installation.suggestions import with_commands
+from services.tools.restoring.steps.restore_log import NotRestoredError, running_services
+from services.tools.restoring.steps.stored_data import (
+    delete_archive_and_read_models,
+    delete_files_and_read_models,
+    delete_from_redis,
+)
+from thidua.atomic_files import write_whole
+from thidua.errors import StopError
+from thidua.language import both
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
+from thidua.tlog.tiles import CHECKPOINT, read_inside
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from services.common.installation.suggestions import Installation
+    from services.tools.backing_up.backup_command import BackupSettings
+    from thidua_server.redis_log.redis_log import RedisLog
+
+MARK: Final = "unfinished-restore.json"
+RECOVERY_MARK: Final = "unfinished-recovery.json"
+"""The mark of ``thidua recover``, whose steps go on after its restore."""
+
+
+class RestoreUnfinishedError(StopError):
+    """A start has found what an interrupted restore or recovery left."""
+
+    def __init__(self, installation: Installation) -> None:
+        super().__init__(both("Việc khôi phục chưa xong.", "The recovery is unfinished."))
+        advice = both(
+            "Hãy chạy lại lệnh sau, với cùng bản sao khóa và bản sao lưu như lần trước:",
+            "Run this again, with the same copy of the keys and backups as before:",
+        )
+        self.remedy = with_commands(advice, installation.recover_command())
+
+
+def check_finished(archive: Path, installation: Installation) -> None:
+    """Raise :class:`RestoreUnfinishedError` if the system of *archive* must not start yet."""
+    is_ready = True
+    # Release 0.13.0 wrote no stage, and a system may have run beside its mark since.
+    with suppress(FileNotFoundError, ValueError, LookupError):
+        is_ready = json.loads((archive / RECOVERY_MARK).read_bytes())["stage"] == "starting"
+    if not is_ready or unfinished_position(archive) is not None:
+        raise RestoreUnfinishedError(installation)
+
+
+def begin_restore(archive: Path, position: int) -> None:
+    """Mark the empty system of *archive* as about to receive a log that ends at *position*."""
+    archive.mkdir(parents=True, exist_ok=True)
+    write_whole(archive / MARK, json.dumps({"position": position}).encode())
+
+
+def finish_restore(archive: Path) -> None:
+    (archive / MARK).unlink()
+
+
+def unfinished_position(archive: Path) -> int | None:
+    """Return where an unfinished restore was to end, unless there is none or the archive has grown beyond it."""
+    try:
+        position = int(json.loads((archive / MARK).read_bytes())["position"])
+        sealed = 0
+        if (archive / PUBLIC / CHECKPOINT).exists():
+            sealed = read_checkpoint(
+                read_inside(archive / PUBLIC, CHECKPOINT, MOST_NOTE_BYTES)
+            ).size
+    except (FileNotFoundError, ValueError, LookupError, ArchiveFaultError, ArchiveUnreadableError):
+        return None
+    return position if sealed <= position else None
+
+
+async def clear_unfinished_restore(log: RedisLog, settings: BackupSettings) -> None:
+    """Delete what an unfinished restore wrote. A system that has gone on from there is left as it is."""
+    archive = settings.archive_dir
+    position = unfinished_position(archive)
+    if position is None or await log.tail() > position:
+        return
+    if await running_services(log) or (await log.gate()).is_open:
+        return
+    await delete_from_redis(log)
+    # The marks outlast the data, so that this can be interrupted too.
+    await delete_files_and_read_models(settings, kept={archive / MARK, archive / RECOVERY_MARK})
+
+
+async def clear_log(log: RedisLog, settings: BackupSettings, position: int) -> None:
+    """Delete a stopped system's log to make room for one that ends at *position*, and which the caller knows to contain it."""
+    if names := await running_services(log):
+        raise NotRestoredError(f"hãy dừng các tiến trình: {names}", f"stop these first: {names}")
+    archive = settings.archive_dir
+    begin_restore(archive, max(position, unfinished_position(archive) or 0))
+    await delete_from_redis(log)
+    await delete_archive_and_read_models(settings, kept={archive / MARK, archive / RECOVERY_MARK})

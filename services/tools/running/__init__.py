@@ -1,0 +1,1 @@
+"""Running an installation on one machine, and the operator's commands on a running log."""
