@@ -201,9 +201,9 @@ def provision(
 
 
 def _check_volumes() -> None:
+    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - not needed to run a service
     from services.tools.restoring.repair.start import check_files  # noqa: PLC0415 - as above
     from services.tools.restoring.repair.stores import Stores  # noqa: PLC0415 - as above
-    from services.tools.running.log_commands import exit_on_error  # noqa: PLC0415 - not needed to run a service
 
     with exit_on_error():
         check_files(Stores.from_environment(os.environ), partial(typer.echo, err=True))
@@ -212,12 +212,12 @@ def _check_volumes() -> None:
 @app.command(hidden=True)
 def check_log() -> None:
     """Fail if Redis or the archive has lost entries. Compose runs this once Redis has started."""
+    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - as above
     from services.common.installation.redis_connection import RedisUnavailableError  # noqa: PLC0415 - as above
     from services.tools.restoring.repair.lost_entries import check_log_length  # noqa: PLC0415 - as above
     from services.tools.restoring.repair.start import repair_or_stop  # noqa: PLC0415 - as above
     from services.tools.restoring.repair.stores import Stores  # noqa: PLC0415 - as above
     from services.tools.restoring.steps.unfinished_restore import check_finished  # noqa: PLC0415 - not needed to run a service
-    from services.tools.running.log_commands import exit_on_error  # noqa: PLC0415 - as above
 
     # The set-up, which runs next, waits for Redis and explains why it does not answer.
     with exit_on_error(), suppress(RedisUnavailableError):

@@ -22,9 +22,9 @@ from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.schedule.backup_status import BackupStatus
 from services.caretaker.backups.schedule.own_thread import run_in_own_thread
+from services.caretaker.health.polling import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from services.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.common.installation.retired_secrets import RetiredSecrets
-from services.tools.monitoring.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua.clock import WallClock
 from thidua.language import Language
 from thidua_server.service.background import BackgroundTask

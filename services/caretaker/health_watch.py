@@ -24,7 +24,7 @@ from services.caretaker.health.assessment import (
 )
 from services.caretaker.health.damage import damage_warnings
 from services.caretaker.health.key_changes import recent_key_changes
-from services.tools.monitoring.status import HealthPoller, create_poller, parse_metrics
+from services.caretaker.health.polling import HealthPoller, create_poller, parse_metrics
 from thidua.errors import SettingsError
 from thidua.language import both
 

@@ -16,12 +16,9 @@ from services.archive.check_results import (
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.self_check import SelfCheckError, is_verification_due, verify_archive
 from services.archive.store import Archive, SealedLog
+from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
-from services.tools.installing.new_log import (
-    CHECKPOINT_KEY,
-    load_or_create_key,
-    plan_new_log,
-)
+from services.tools.installing.new_log import plan_new_log
 from thidua.audit.authentic import Authenticity
 from thidua.clock import format_instant, parse_instant, to_ms
 from thidua.deciding.genesis import first_entries

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.archive.store import PUBLIC
+from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.tools.demo.format import read_scenario
-from services.tools.installing.new_log import CHECKPOINT_KEY, load_or_create_key
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.support.paths import SEED

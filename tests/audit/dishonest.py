@@ -10,11 +10,11 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.archive.store import Archive
+from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.tools.demo.format import read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
-from services.tools.installing.new_log import CHECKPOINT_KEY, load_or_create_key
 from tests.support.paths import SEED
 from thidua.audit.authentic import Authenticity
 from thidua.audit.review import PublisherEvidence

@@ -6,11 +6,8 @@ from typing import Any
 
 import redis
 
-from services.tools.restoring.steps.restore_log import (
-    inspect_redis,
-    restore,
-    verify_for_restore,
-)
+from services.caretaker.backups.verified_log import verify_for_restore
+from services.tools.restoring.steps.restore_log import inspect_redis, restore
 from tests.audit.copies import Copy
 from thidua.log import Names
 from thidua_server.redis_log.redis_log import RedisLog

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
+from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
-from services.tools.installing.new_log import CHECKPOINT_KEY, load_or_create_key
 from thidua.audit.authentic import Authenticity
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner

@@ -12,8 +12,8 @@ import redis
 from typer.testing import CliRunner
 
 from services.archive.store import ALARMS, Archive, SealedLog
-from services.tools.installing.new_log import RECORD
-from services.tools.running.log_commands import app
+from services.common.installation.home_folder import RECORD
+from services.tools.running.log_app import app
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError

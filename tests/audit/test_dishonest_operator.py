@@ -21,9 +21,9 @@ from services.archive.check_results import (
     store_check,
 )
 from services.archive.integrity import read_integrity_problems
+from services.caretaker.backups.verified_log import verify_for_restore
 from services.tools.auditing.commands import explain_result
 from services.tools.monitoring import alert_commands
-from services.tools.restoring.steps.restore_log import verify_for_restore
 from tests.audit.attacks import (
     ATTACKS,
     IN_TIME,

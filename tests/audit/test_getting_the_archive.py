@@ -14,7 +14,7 @@ from typer.testing import CliRunner
 from services.archive.snapshot import ArchiveSnapshot
 from services.archive.store import Archive
 from services.tools.installing.new_log import write_genesis_record
-from services.tools.running import log_commands
+from services.tools.running import log_app
 from tests.audit.served_archive import site
 from tests.audit.zipped import repacked_zip, served_zip
 from thidua.audit.authentic import Authenticity
@@ -148,7 +148,7 @@ def test_initialisation_writes_the_policy_and_an_older_log_gets_it_on_request(
     path.unlink()
     old = {"origin": policy.log.name, "root_spki": policy.root_spki}
     (tmp_path / "founded.json").write_text(json.dumps(old))
-    printed = CliRunner().invoke(log_commands.app, ["policy", "--home", str(tmp_path)])
+    printed = CliRunner().invoke(log_app.app, ["policy", "--home", str(tmp_path)])
     assert key_fingerprint(policy) in printed.stdout
     assert read_policy(path.read_text()) == policy
 

@@ -12,10 +12,10 @@ import redis
 from typer.testing import CliRunner
 
 from services.archive.store import PUBLIC
+from services.common.installation.home_folder import RECORD
 from services.tools.demo.results import write_trust_policy
 from services.tools.demo.sandbox import JUDGES, Sandbox
-from services.tools.installing.new_log import RECORD
-from services.tools.running.log_commands import app
+from services.tools.running.log_app import app
 from services.tools.running.runtime.processes import System
 from tests.audit.restoring import kept
 from tests.audit.restoring import restored as written

@@ -20,12 +20,12 @@ from services.archive.auto_trim import RETRY_SECONDS, AutoTrimmer
 from services.archive.history_check import check_read_model_history
 from services.archive.store import Archive, SealedLog
 from services.archive.trimming import FOLLOWERS, NotTrimmedError
+from services.common.installation.home_folder import RECORD
 from services.common.installation.redis_connection import open_full_log_reader
 from services.door.door import Door
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.trimmed_entries import project_trimmed_entries
-from services.tools.installing.new_log import RECORD
-from services.tools.running.log_commands import app
+from services.tools.running.log_app import app
 from services.units.domain import JUDGE
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from tests.support.empty_read_models import start_projector

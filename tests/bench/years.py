@@ -24,7 +24,7 @@ import redis
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import Archive, SealedLog
-from services.tools.installing.new_log import CHECKPOINT_KEY
+from services.common.installation.home_folder import CHECKPOINT_KEY
 from services.tools.running.runtime.processes import ALL
 from tests.bench.archives import blocks
 from tests.bench.auditing import PROCESSES, timed

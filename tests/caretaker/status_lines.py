@@ -5,7 +5,8 @@ from services.caretaker.health.assessment import (
     HealthSnapshot,
     assess_health,
 )
-from services.tools.monitoring.status import CARETAKER_STATUS, format_report
+from services.caretaker.health.polling import CARETAKER_STATUS
+from services.tools.monitoring.status_report import format_report
 from thidua.language import Language, in_language
 
 

@@ -23,10 +23,10 @@ from services.caretaker.backups.schedule.backup_rules import assess_backups
 from services.caretaker.backups.schedule.backup_state import Schedule, TaskState
 from services.caretaker.backups.schedule.backup_status import BackupStatus
 from services.caretaker.backups.schedule.backup_tasks import VaultMissingError, back_up_vault
+from services.caretaker.backups.vault_backup import read_vault_backup
 from services.common.installation.key_digests import key_digests, refresh_key_digests
 from services.common.installation.suggestions import FOLDER, PLACE
 from services.common.vault import Vault
-from services.tools.backing_up.vault_command import read_vault_backup
 from tests.audit.persons import row
 from tests.caretaker.machines import Machine
 from tests.caretaker.scripted_task import TASK

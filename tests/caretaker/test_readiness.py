@@ -13,7 +13,7 @@ from services.caretaker import app
 from services.caretaker.backups.schedule import task_process
 from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
 from services.caretaker.health.assessment import CARETAKER, assess_health
-from services.tools.monitoring.status import HealthPoller
+from services.caretaker.health.polling import HealthPoller
 from tests.caretaker.scripted_task import TASK
 from tests.support.waiting import wait_until
 from thidua_server.service import background

@@ -13,15 +13,15 @@ from services.caretaker.alerts.rules import Alert, Incident
 from services.caretaker.backups.schedule import backup_rules
 from services.caretaker.health import assessment, problems
 from services.caretaker.health.assessment import HealthSnapshot, assess_health
+from services.caretaker.health.polling import create_poller
 from services.common.installation.suggestions import Installation, Suggestion
-from services.tools.monitoring.status import create_poller
 
 NOW = datetime(2026, 1, 2, tzinfo=UTC)
 SERVE = Installation(data="/srv/sổ thi đua")
 ADMIN = "thidua admin --data '/srv/sổ thi đua'"
 
 
-@pytest.mark.parametrize("module", [assessment, problems, backup_rules, alert_message])
+@pytest.mark.parametrize("module", [assessment, problems, backup_rules, message])
 def test_no_message_spells_out_a_command(module):
     nodes = list(ast.walk(ast.parse(inspect.getsource(module))))
     docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}

@@ -29,7 +29,8 @@ from services.tools.installing.provisioning.redis_users import (
     publisher_acl_rule,
 )
 from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
-from services.tools.keys.redis_access import AccessNotGrantedError, AclNotSavedError, app
+from services.tools.keys.redis_access import app
+from services.tools.keys.redis_grants import AccessNotGrantedError, AclNotSavedError
 from tests.deploy.rights import known_rights
 from tests.door.direct import grant_direct_access, sign_appointment, wait_until_recorded
 from tests.door.stack import APPS, AUTHORITY, REAL, DoorStack, running_app

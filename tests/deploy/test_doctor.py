@@ -12,11 +12,11 @@ import typer
 from typer.testing import CliRunner
 
 from services.caretaker.health.assessment import PROCESSES
+from services.common.installation.redaction import redact_secrets
 from services.tools.monitoring.doctor import (
     BundleExistsError,
     build_support_bundle,
     doctor,
-    redact_secrets,
     write_bundle,
 )
 from tests.deploy.healthy_system import WELL

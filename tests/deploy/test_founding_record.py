@@ -7,18 +7,18 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from services.caretaker.backups.verified_log import load_trust_policy
 from services.common.installation.founding_record import (
     GenesisRecord,
     RecordUnreadableError,
     has_example_domain,
 )
-from services.tools.installing.new_log import CHECKPOINT_KEY, RECORD, load_or_create_key
+from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD, load_or_create_key
 from services.tools.installing.provisioning.secrets_folder import (
     LogNameMismatchError,
     PlaceholderLogNameError,
     check_log_name,
 )
-from services.tools.running.log_commands import load_trust_policy
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
 

@@ -23,15 +23,15 @@ from services.caretaker.health.assessment import (
     assess_health,
 )
 from services.caretaker.health.backup_report import BackupReport
-from services.tools.monitoring.status import (
+from services.caretaker.health.polling import (
     CARETAKER_STATUS,
     HealthPoller,
-    format_report,
     parse_metrics,
     process_urls,
     select_processes,
-    status,
 )
+from services.tools.monitoring.status import status
+from services.tools.monitoring.status_report import format_report
 from tests.deploy.healthy_system import BACKED_UP, DISK, DOOR, HOST, LATEST, MEMORY, WELL
 from tests.support.languages import assert_only
 from thidua.language import Language, both, in_language, join

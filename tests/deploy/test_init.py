@@ -10,8 +10,8 @@ import redis
 import typer
 from typer.testing import CliRunner
 
+from services.common.installation.home_folder import RECORD
 from services.tools.installing.init import init
-from services.tools.installing.new_log import RECORD
 from services.tools.running.log_app import app as log_app
 from thidua_server.service.embedded_redis import free_port
 

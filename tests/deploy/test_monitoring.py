@@ -16,12 +16,12 @@ from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.schedule.backup_status import BackupStatus
 from services.caretaker.health.assessment import PROCESSES as ASKED
+from services.caretaker.health.polling import PORTS as ASKED_ON
 from services.combined.app import ReportingMetrics
 from services.common.processes import APART, OPTIONAL, PROCESSES
 from services.door.metrics import DoorMetrics
 from services.notifications.metrics import NotificationMetrics
 from services.portal.metrics import WebMetrics
-from services.tools.monitoring.status import PORTS as ASKED_ON
 from tests.deploy.stack import DEPLOY
 from tests.support.clock import real_now
 from thidua_server.service.metrics import DecidingMetrics, Figures

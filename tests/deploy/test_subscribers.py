@@ -21,6 +21,7 @@ from services.portal.core.log_watcher import LogWatcher
 from services.portal.features.feed.feed import add_feed
 from services.tools.installing.provisioning.secrets_folder import ACCESS_LIST, SecretsFolder
 from services.tools.keys import redis_access
+from services.tools.keys.redis_grants import UnknownSubscriberError
 from tests.archive.growing_log import adjustment, growing_log
 from tests.docs.markdown_pages import blocks
 from tests.reporting.entries import Entries, unit
@@ -260,7 +261,7 @@ def test_a_subscriber_reads_only_its_own_stream_until_it_is_unsubscribed(deploym
         with pytest.raises(redis.exceptions.AuthenticationError):
             client.ping()
     again = deployment.access("unsubscribe", NAME)
-    assert isinstance(again.exception, redis_access.UnknownSubscriberError)
+    assert isinstance(again.exception, UnknownSubscriberError)
 
 
 @pytest.mark.parametrize("name", ["*", "a b", "LCA", "notifications", "so\n"])

@@ -10,7 +10,7 @@ import pytest_asyncio
 from redis.exceptions import ResponseError
 
 from services.door.redis_streams import MAX_BATCH, MAX_INBOX_BACKLOG, MAX_STREAM_BYTES
-from services.tools.keys.redis_access import (
+from services.tools.keys.redis_grants import (
     LAST_ID,
     AccessNotGrantedError,
     AclNotSavedError,

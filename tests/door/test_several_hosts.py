@@ -8,7 +8,7 @@ from services.door.admission import NotAdmittedError
 from services.door.drafts import DraftStore, HandedOver
 from services.door.event_index import EventIndex
 from services.door.log_reader import LogReader
-from services.tools.keys.redis_access import RedisAccessManager, ReplicasNotChangedError
+from services.tools.keys.redis_grants import RedisAccessManager, ReplicasNotChangedError
 from tests.audit.signed_log import ORIGIN, signed_log
 from tests.support.sentinels import replicated_redis
 from tests.support.servers import own_redis, redis_binary

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 
 from redis import RedisError
 
+from services.common.installation.home_folder import POLICY_FILE
 from services.reporting.engine.database import open_engine
 from services.reporting.projector.fingerprint import compute_fingerprints
-from services.tools.installing.new_log import POLICY_FILE
 from tests.failover.checker import SignedRoot, find_violations, longest_pause
 from tests.failover.faults import FAULTS, Round
 from tests.failover.installation import FailedError, run_command

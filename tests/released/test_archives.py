@@ -9,7 +9,7 @@ from typer.testing import CliRunner
 
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.archive.store import Archive
-from services.tools.installing.new_log import CHECKPOINT_KEY
+from services.common.installation.home_folder import CHECKPOINT_KEY
 from tests.released.opened import releases_with, unpacked
 from thidua.audit.authentic import Authenticity
 from thidua.cli.app import app

@@ -13,7 +13,7 @@ import pytest
 from typer.testing import CliRunner
 
 from services.common.access.mode import read_mode
-from services.tools.running.log_commands import app
+from services.tools.running.log_app import app
 from services.tools.running.runtime.processes import System
 from services.tools.running.runtime.proxy import serve_proxy
 from tests.released.breaks import covers

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from services.caretaker.backups.vault_backup import read_vault_backup
 from services.common.vault import Vault
-from services.tools.backing_up.vault_command import read_vault_backup
 from tests.audit.persons import REFS, row
 from tests.released.opened import releases_with, unpacked
 from thidua.signing import Algorithm, SigningKey

@@ -7,8 +7,7 @@ from datetime import date
 
 import pytest
 
-from services.tools.demo.command import SEED
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import SEED, read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log

@@ -12,9 +12,9 @@ from services.archive.settings import ReportingSettings
 from services.caretaker.alerts.settings import AlertSettings
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.health.assessment import HealthSnapshot, assess_health
+from services.caretaker.health.polling import parse_metrics
 from services.door.app import create_app as create_door
 from services.door.settings import DoorSettings
-from services.tools.monitoring.status import parse_metrics
 from tests.support.waiting import wait_until
 from thidua.errors import SettingsError
 from thidua.signing import Algorithm, SigningKey

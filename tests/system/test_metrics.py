@@ -15,13 +15,9 @@ from pydantic import SecretStr
 
 from services.archive.settings import ReportingSettings
 from services.caretaker.health.assessment import assess_health
+from services.caretaker.health.polling import HealthPoller, parse_metrics, process_urls
 from services.combined.app import create_app as reporting_app
-from services.tools.monitoring.status import (
-    HealthPoller,
-    format_report,
-    parse_metrics,
-    process_urls,
-)
+from services.tools.monitoring.status_report import format_report
 from services.units.app import create_app as units_app
 from tests.door.stack import AUTHORITY, REAL, UNIT_REGISTERED, DoorStack, running_app, running_stack
 from tests.support.waiting import until

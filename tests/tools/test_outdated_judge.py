@@ -4,7 +4,7 @@ import pytest
 
 from services.caretaker.health.assessment import HealthSnapshot, assess_health
 from services.tools.installing.upgrading import _upgrade_report
-from services.tools.monitoring.status import format_report
+from services.tools.monitoring.status_report import format_report
 from thidua.deciding.judge_versions import NEWEST
 
 pytestmark = pytest.mark.parametrize("version", [8, NEWEST])

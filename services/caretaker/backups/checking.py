@@ -32,8 +32,8 @@ from services.caretaker.backups.manifest import (
 )
 from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.redis_state import RedisSnapshot, parse_snapshot
+from services.caretaker.backups.verified_log import LogToRestore, verify_for_restore
 from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
-from services.tools.restoring.steps.restore_log import LogToRestore, verify_for_restore
 from thidua.audit.verifying import Progress
 from thidua.language import both, english, message_of
 from thidua.log import EntryError

@@ -23,7 +23,7 @@ from services.caretaker.backups.manifest import (
 from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.redis_state import parse_snapshot
 from services.caretaker.backups.replayed import Replayed, digest_entries, list_full_tiles
-from services.tools.restoring.steps.restore_log import check_merkle_tree, final_checkpoint
+from services.caretaker.backups.verified_log import check_merkle_tree, final_checkpoint
 from thidua.contracts import units as u
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.deciding.log_index import recorded_event

@@ -48,8 +48,10 @@ from services.caretaker.backups.manifest import (
 )
 from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.redis_state import RedisSnapshot, take_snapshot
+from services.caretaker.backups.verified_log import archive_folder, check_merkle_tree
 from services.common.installation.founding_record import ONLY_ON_THIS_MACHINE
 from services.common.installation.reaching import real_path
+from services.common.installation.redaction import contains_credentials
 from services.common.installation.secret_mounts import MOUNTS
 from services.notifications.backup import export_subscriptions
 from services.reporting.engine.database import all_generations, read_transaction
@@ -60,8 +62,6 @@ from services.reporting.projector.fingerprint import (
     fingerprints_of_snapshot,
     is_built_by_this_release,
 )
-from services.tools.monitoring.doctor import contains_credentials
-from services.tools.restoring.steps.restore_log import archive_folder, check_merkle_tree
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
 from thidua.language import both, concat

@@ -15,9 +15,9 @@ from typing import Final
 
 from services.caretaker.backups.mounts import find_mount
 from services.common.installation.founding_record import FOLDER_CONFIRMATION
+from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import reach
 from services.common.installation.suggestions import operator_command, restart_after_mounting
-from services.tools.installing.new_log import RECORD
 from thidua.errors import RejectError
 from thidua.language import both, concat
 from thidua.os_errors import os_reason

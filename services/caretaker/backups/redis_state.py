@@ -1,18 +1,4 @@
-"""
-Atomic snapshot and restore of the Redis data that the archive does not contain.
-
-The snapshot contains:
-
-- log entries that are not archived yet;
-- events that await a decision, with their arrival times;
-- the unread part of each publisher's stream;
-- the responses sent to publishers;
-- the payloads of events that failed schema validation;
-- the latest arrival times.
-
-The last event of each signing key and the used event ids are not saved, because they can be rebuilt from the
-log.
-"""
+"""An atomic snapshot of the Redis data that the archive does not contain."""
 
 from __future__ import annotations
 
@@ -141,27 +127,6 @@ async def take_snapshot(log: RedisLog, sealed: int) -> RedisSnapshot:
     )
 
 
-async def restore_snapshot(log: RedisLog, beyond: RedisSnapshot) -> None:
-    """
-    Restore the snapshot's Redis data other than log entries and pending events. Call this before writing the log.
-
-    Each publisher's stream is recreated with only its unread entries and no offset, so no event is ingested
-    twice.
-    """
-    names = log.names
-    async with log.client.pipeline(transaction=True) as pipe:
-        for publisher, lines in beyond.incoming.items():
-            _append_entries(pipe, names.incoming(publisher), lines)
-        for publisher, lines in beyond.receipts.items():
-            _append_entries(pipe, names.receipts(publisher), lines)
-        _append_entries(pipe, names.answers, beyond.answers)
-        if beyond.said:
-            pipe.hset(names.said, mapping={str(at): raw for at, raw in beyond.said.items()})
-        if beyond.clock:
-            pipe.hset(names.clock, mapping={name: str(at) for name, at in beyond.clock.items()})
-        await pipe.execute()
-
-
 def _pending_events(service: str, inbox: Any, offsets: dict[bytes, bytes]) -> list[PendingEvent]:
     counter = int(offsets.get(f"last:{service}".encode(), 0))
     return [
@@ -170,19 +135,6 @@ def _pending_events(service: str, inbox: Any, offsets: dict[bytes, bytes]) -> li
         # Wake-ups recur on their own, no client will be waiting for a dry run, and a restore must not admit a stray entry.
         if b"jws" in fields and not is_stray(name.decode(), fields, counter)
     ]
-
-
-async def restore_pending_events(log: RedisLog, beyond: RedisSnapshot) -> None:
-    """Restore the pending events to the inboxes, keeping their order and arrival times."""
-    names = log.names
-    async with log.client.pipeline(transaction=True) as pipe:
-        for service, waiting in beyond.waiting.items():
-            done, _ = parse_stream_id(await log.offset(service))
-            for number, event in enumerate(waiting, done + 1):
-                fields: dict[Any, Any] = {"rx": str(event.rx_ms), "jws": event.jws}
-                pipe.xadd(names.inbox(service), fields, id=f"{number}-0")
-            pipe.hset(names.offsets, f"last:{service}", str(done + len(waiting)))
-        await pipe.execute()
 
 
 async def _redis_key_suffixes(log: RedisLog, prefix: str) -> list[str]:
@@ -211,8 +163,3 @@ def _stream_entries(page: Iterable[Any]) -> list[StreamEntry]:
         )
         for name, fields in page
     ]
-
-
-def _append_entries(pipe: Any, stream: str, lines: Iterable[StreamEntry]) -> None:
-    for line in lines:
-        pipe.xadd(stream, dict(line.fields), id=line.id)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 from urllib.parse import quote
 
-from services.tools.installing.new_log import load_or_create_key
+from services.common.installation.home_folder import load_or_create_key
 from thidua.atomic_files import write_whole
 from thidua.errors import MalformedError
 from thidua.operating_system import sync_folder

@@ -12,7 +12,7 @@ import secrets
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from services.tools.installing.new_log import CHECKPOINT_KEY, RECORD
+from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from thidua.errors import RejectError
 from thidua.language import both, concat, english
 from thidua.os_errors import os_reason

@@ -4,35 +4,30 @@ from __future__ import annotations
 
 import asyncio
 import os
-from contextlib import asynccontextmanager, nullcontext
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
 import typer
-from pydantic import SecretStr
-from redis.exceptions import NoPermissionError, ReadOnlyError
 
-from services.caretaker.backups.atomic_folder import INDEPENDENT, DiskUse, TargetExistsError
+from services.caretaker.backups.atomic_folder import TargetExistsError
 from services.caretaker.backups.checking import VerifiedBackup, verify_backup
 from services.caretaker.backups.create import (
     LATER_ENTRIES_COMMITTED,
-    BackupSources,
     check_folders_separate,
-    create_backup,
     omission_message,
 )
 from services.caretaker.backups.destination import check_manual_target
 from services.caretaker.backups.marker import record_backup, record_verification
-from services.common.access.mode import LABELS, Mode, read_mode
-from services.common.database_url import parse_database_url
-from services.common.installation.redis_connection import ANSWER_SECONDS
-from services.door.evidence.bucket import BucketStore
-from services.door.evidence.settings import EvidenceStoreSettings
-from services.reporting.engine.database import open_engine
+from services.caretaker.backups.settings import BackupSettings
+from services.caretaker.backups.verified_log import load_trust_policy
+from services.caretaker.backups.writing import back_up_from_settings
+from services.common.access.mode import LABELS
+from services.common.installation.exits import VERIFICATION_ERRORS, exit_on_error
+from services.common.installation.home_folder import POLICY_FILE, RECORD
 from services.tools.backing_up.backup_trust import trust_backup
 from services.tools.backing_up.encrypted_keys import open_keys_copy, write_keys_copy
-from services.tools.installing.new_log import POLICY_FILE, RECORD
 from services.tools.keys.files.key_checks import (
     CheckedKeys,
     check_keys,
@@ -40,14 +35,16 @@ from services.tools.keys.files.key_checks import (
     format_key_findings,
 )
 from services.tools.keys.files.root_key import warn_if_copy_lacks_root_key
-from services.tools.running.log_commands import (
+from services.tools.options import (
     HOME,
-    VERIFICATION_ERRORS,
+    ArchiveDir,
+    DatabaseUrl,
+    EvidenceDir,
     Home,
+    PlainKeys,
     PolicyFile,
     RedisUrl,
-    exit_on_error,
-    load_trust_policy,
+    Target,
 )
 from thidua.cli.answers import AsJson, show
 from thidua.cli.help import command_help
@@ -56,19 +53,12 @@ from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RejectError
 from thidua.language import both, concat, join, labelled
-from thidua.log import Names
 from thidua.tlog.log_keys import LOG_KEYS
-from thidua_server.redis_log.redis_log import RedisLog
-from thidua_server.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterator
-
-    from sqlalchemy import Engine
+    from collections.abc import Iterator
 
     from services.caretaker.backups.manifest import KeysManifest, Manifest
-    from services.caretaker.backups.replayed import Replayed
-    from thidua.tlog.policy import Policy
 
 MIB = 1 << 20
 _TRIAL_REASON = "Kiểm tra bản sao lưu"
@@ -76,91 +66,6 @@ _FORMER_KEY = both(
     "chỉ có chữ ký của khóa cũ, người giữ khóa đó cũng có thể đã tạo ra bản này; khôi phục cần --accept-former-key",
     "signed only by a former key, whose holder could have made it; a restore needs --accept-former-key",
 )
-_NOT_RECORDED = both(
-    "Redis không ghi nhận bản sao lưu, sổ không tự cắt được.",
-    "Redis did not record this backup, so the log will not be trimmed up to it.",
-)
-
-Target = Annotated[
-    Path,
-    typer.Argument(
-        help=both("Thư mục của bản sao lưu.", "Folder of the backup."), show_default=False
-    ),
-]
-ArchiveDir = Annotated[
-    Path | None,
-    typer.Option(
-        help=both(
-            "Thư mục kho lưu. Mặc định: THIDUA_ARCHIVE_DIR.",
-            "The archive's folder. Default: THIDUA_ARCHIVE_DIR.",
-        )
-    ),
-]
-DatabaseUrl = Annotated[
-    str | None,
-    typer.Option(
-        help=both(
-            "Địa chỉ cơ sở dữ liệu. Mặc định: THIDUA_DATABASE_URL hoặc biến _FILE tương ứng.",
-            "URL of the read-model database. Default: THIDUA_DATABASE_URL or its _FILE.",
-        )
-    ),
-]
-EvidenceDir = Annotated[
-    Path | None,
-    typer.Option(
-        help=both(
-            "Thư mục tệp kiểm chứng. Mặc định: THIDUA_EVIDENCE_FOLDER.",
-            "The folder of evidence files. Default: THIDUA_EVIDENCE_FOLDER.",
-        )
-    ),
-]
-
-
-PlainKeys = Annotated[
-    bool,
-    typer.Option(
-        "--plain-keys",
-        help=both(
-            "Không mã hóa bản sao khóa. Ai đọc được bản sao đều chiếm được sổ.",
-            "Do not encrypt the copy of the keys. Whoever reads it can take over the log.",
-        ),
-    ),
-]
-
-
-class BackupSettings(EvidenceStoreSettings):
-    """The locations of a running system's data."""
-
-    archive_dir: Path = Path("thidua-archive")
-    notifications_dir: Path | None = None
-    vault_url: SecretStr | None = None
-    home: Path | None = None
-    backup_dir: Path | None = None
-    access: Mode | None = None
-
-    @classmethod
-    def with_overrides(cls, **overrides: object) -> BackupSettings:
-        """Build the settings from *overrides*, falling back to the environment for empty values."""
-        return cls.model_validate({name: value for name, value in overrides.items() if value})
-
-    @property
-    def access_mode(self) -> Mode | None:
-        """Who may read the log, if the home folder or a setting says so."""
-        stored = None if self.home is None else read_mode(self.home)
-        return "members" if stored == "members" else self.access or stored
-
-    @property
-    def local_evidence_folder(self) -> Path | None:
-        """The folder of evidence files, or ``None`` if they have a bucket of their own."""
-        return None if self.evidence_bucket else self.evidence_folder
-
-    def open_database(self) -> Engine | None:
-        """Open the read-model database, or return ``None`` if it is an SQLite file that does not exist."""
-        url = parse_database_url(self.database_url.get_secret_value())
-        is_file = url.get_backend_name() == "sqlite"
-        if is_file and not Path(url.database or "").exists():
-            return None
-        return open_engine(self.database_url.get_secret_value())
 
 
 @command_help(
@@ -296,80 +201,6 @@ def backup(
     )
     if keys_manifest is not None:
         warn_if_copy_lacks_root_key(file.path for file in keys_manifest.files)
-
-
-async def back_up_from_settings(
-    settings: BackupSettings,
-    policy: Policy,
-    folder: Path,
-    engine: Engine | None,
-    configuration: tuple[Path, ...] = (),
-) -> tuple[Manifest, str]:
-    """Back up the system that *settings* describe to *folder*; return the manifest and its SHA-256."""
-    manifest, sha256 = await write_backup(settings, policy, folder, engine, configuration)
-    await allow_trimming(settings, manifest)
-    return manifest, sha256
-
-
-async def write_backup(
-    settings: BackupSettings,
-    policy: Policy,
-    folder: Path,
-    engine: Engine | None,
-    configuration: tuple[Path, ...],
-    disk_use: DiskUse = INDEPENDENT,
-    *,
-    fills_evidence_gaps: bool = False,
-    replayed: Replayed | None = None,
-) -> tuple[Manifest, str]:
-    """Write a backup like :func:`back_up_from_settings`, without allowing the log to be trimmed up to it."""
-    address = settings.commit_point_evidence_address
-    async with _open_log(settings) as log:
-        sources = BackupSources(
-            log=log,
-            archive=settings.archive_dir,
-            policy=policy,
-            engine=engine,
-            evidence=settings.evidence_folder,
-            bucket=settings.evidence_bucket,
-            vault=settings.vault_url is not None,
-            configuration=configuration,
-            notifications=settings.notifications_dir,
-            committed_evidence=None if address is None else BucketStore(address),
-            has_commit_point=await log.has_commit_point(),
-            fills_evidence_gaps=fills_evidence_gaps,
-            access=settings.access_mode,
-            replayed=replayed,
-        )
-        return await create_backup(
-            sources, folder, WallClock().now(), _print_waiting_message, disk_use
-        )
-
-
-async def allow_trimming(settings: BackupSettings, manifest: Manifest) -> None:
-    """Record in Redis that the entries in a backup may be trimmed."""
-    async with _open_log(settings) as log:
-        try:
-            await log.note_backup(manifest.log.checkpoint)
-        except (NoPermissionError, ReadOnlyError):
-            echo(_NOT_RECORDED, err=True)
-
-
-@asynccontextmanager
-async def _open_log(settings: BackupSettings) -> AsyncIterator[RedisLog]:
-    client = new_client(settings.redis_url.get_secret_value())
-    try:
-        await wait_for_redis(client, seconds=ANSWER_SECONDS)
-        yield RedisLog(client, Names(settings.partition))
-    finally:
-        await client.aclose()
-
-
-def _print_waiting_message(archive: Path) -> None:
-    echo(
-        f"{archive}: " + both("chờ mã xác nhận đầu tiên", "waiting for the first checkpoint"),
-        err=True,
-    )
 
 
 def _verify_backup(

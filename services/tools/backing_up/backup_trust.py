@@ -9,16 +9,15 @@ from typing import TYPE_CHECKING, Final
 from services.caretaker.backups.create import CONFIGURATION
 from services.caretaker.backups.manifest import ARCHIVE
 from services.caretaker.backups.retention import parse_backup_names
+from services.caretaker.backups.verified_log import NotRestoredError, load_trust_policy
 from services.common.installation.founding_record import GenesisRecord
-from services.tools.installing.new_log import RECORD
+from services.common.installation.home_folder import RECORD
 from services.tools.keys.files.log_key_trust import (
     Claim,
     choose_log_keys,
     find_signing_key,
     read_committed_claims,
 )
-from services.tools.restoring.steps.restore_log import NotRestoredError
-from services.tools.running.log_commands import load_trust_policy
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.tlog.key_fingerprint import key_fingerprint, read_claimed_policy

@@ -15,11 +15,12 @@ from services.caretaker.backups.schedule.off_machine import (
     confirm_mount,
     withdraw_confirmation,
 )
+from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.reaching import reach
-from services.common.installation.suggestions import PLACE_WORDINGS, operator_command
+from services.common.installation.suggestions import operator_command
 from services.tools.backing_up.folder_trial import try_folder
-from services.tools.running.log_commands import HOME, Home, exit_on_error
+from services.tools.options import HOME, Home, parse_place
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
@@ -33,23 +34,6 @@ _EARLIER_BACKUPS_ELSEWHERE: Final = both(
     "Lưu ý: thư mục này chưa có bản sao lưu nào; hãy chạy backups run. Các bản trước ở nơi khác, nếu còn, sẽ không tự hết hạn; hãy xóa sau 30 ngày.",
     "Warning: this folder has no backup; run backups run. Earlier ones that remain elsewhere will not expire, so delete them after 30 days.",
 )
-
-
-def parse_place(place: str) -> str:
-    """Return the text of the option ``--place``; raise ``typer.BadParameter`` unless it names a place."""
-    if not place.strip():
-        raise typer.BadParameter(
-            both("không được để trống", "must not be empty"), param_hint="--place"
-        )
-    if place.strip() in PLACE_WORDINGS:
-        raise typer.BadParameter(
-            both(
-                "hãy thay chữ mẫu bằng nơi cất bản chép",
-                "replace the placeholder with the place where the copy is stored",
-            ),
-            param_hint="--place",
-        )
-    return place.strip()
 
 
 @command_help(

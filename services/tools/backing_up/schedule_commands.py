@@ -11,45 +11,22 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from services.caretaker.backups.atomic_folder import set_mode
 from services.caretaker.backups.bucket_copy import BackupBucket, BackupNotInBucketError
 from services.caretaker.backups.create import check_folders_separate
 from services.caretaker.backups.destination import (
     WrongFolderError,
     check_folder,
-    log_identifier,
-    require_folder,
-)
-from services.caretaker.backups.history import LogEnd
-from services.caretaker.backups.manifest import (
-    InvalidBackupError,
-    check_files,
-    read_keys_manifest,
-    read_manifest,
 )
 from services.caretaker.backups.retention import BackupName, oldest_first
 from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
 from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
 from services.caretaker.backups.schedule.backup_state import (
-    COPIES_FILE,
-    BackupCopy,
     Copies,
-    KeysCopy,
-    read_record,
-    write_record,
 )
+from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
-from services.common.installation.key_digests import (
-    commit_point_file,
-    key_digests,
-    list_secret_names,
-    refresh_key_digests,
-    secret_digests,
-    split_digests,
-)
 from services.common.installation.reaching import FolderSilentError, reach
-from services.common.installation.secret_mounts import COMMIT_POINT_FILE
 from services.common.installation.suggestions import (
     FOLDER,
     Installation,
@@ -57,21 +34,19 @@ from services.common.installation.suggestions import (
     operator_command,
     with_commands,
 )
-from services.tools.backing_up.backup_command import PlainKeys
 from services.tools.backing_up.encrypted_keys import open_keys_copy, write_keys_copy
 from services.tools.backing_up.folder_commands import (
     confirm_folder,
-    parse_place,
     try_as_caretaker,
     withdraw_folder,
 )
-from services.tools.installing.new_log import RECORD
+from services.tools.backing_up.recorded_copies import CopyRejectedError, record_copy
 from services.tools.keys.files.root_key import warn_if_copy_lacks_root_key
-from services.tools.running.log_commands import HOME, Home, exit_on_error
+from services.tools.options import HOME, Home, PlainKeys, parse_place
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
-from thidua.clock import WallClock, parse_instant
+from thidua.clock import WallClock
 from thidua.errors import RejectError, SettingsError
 from thidua.language import both, concat, join, labelled, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -90,15 +65,6 @@ app = typer.Typer(
         "Manage scheduled backups and copies off the machine.",
     ),
 )
-
-
-class CopyRejectedError(RejectError):
-    """A folder is not a current copy of this log's backup or keys."""
-
-    remedy = both("Chưa ghi nhận gì.", "Nothing was recorded.")
-
-    def __init__(self, folder: Path, reason: str) -> None:
-        super().__init__(concat(f"{folder}: ", reason))
 
 
 class BackupChoiceError(RejectError):
@@ -391,24 +357,6 @@ def confirm_copy(
             _print_copies(record_copy(plain, home, place, shown_as=folder))
 
 
-def record_copy(plain: Path, home: Path, place: str, *, shown_as: Path) -> Copies:
-    """Check a backup or a plain copy of the keys, record its *place*, and return all that is recorded."""
-    path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
-    require_folder(home, path.parent)
-    identifier = log_identifier(home) or ""
-    copies = read_record(Copies, path, identifier) or Copies(log=identifier)
-    copy = _check_copy(plain, home, identifier, place, shown_as=shown_as)
-    if isinstance(copy, KeysCopy):
-        copies = copies.model_copy(update={"keys": copy})
-    elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
-        copies = copies.model_copy(update={"backup": copy})
-    write_record(path, copies)
-    # The caretaker runs as another user than the operator's container.
-    set_mode(path, 0o644)
-    refresh_key_digests(home)
-    return copies
-
-
 def _print_copies(copies: Copies) -> None:
     echo(both("ĐÃ GHI NHẬN", "RECORDED"))
     if copies.backup is not None:
@@ -449,64 +397,6 @@ async def _run_when_free(scheduler: BackupScheduler, task: Task) -> Failure | No
                 note(concat(error, "; ", both("đang chờ", "waiting")))
             is_reported = True
             await asyncio.sleep(1)
-
-
-def _check_copy(
-    folder: Path, home: Path, identifier: str, place: str, *, shown_as: Path
-) -> BackupCopy | KeysCopy:
-    """Check that *folder* is an intact backup of this log, or an intact copy of all its keys and secrets."""
-    backup = None
-    with suppress(InvalidBackupError):
-        backup = read_manifest(folder)
-    files = (backup or read_keys_manifest(folder)).files
-    check_files(folder, files)
-    same_content = (Path(file.path) for file in files if file.sha256 == identifier)
-    if (record := next((path for path in same_content if path.name == RECORD), None)) is None:
-        raise CopyRejectedError(
-            shown_as, both(f"không có {RECORD} của sổ này", f"does not contain this log's {RECORD}")
-        )
-    if backup is not None:
-        return BackupCopy(
-            made=parse_instant(backup.made), place=place, end=LogEnd.of_backup(backup)
-        )
-    digests = frozenset(
-        file.sha256 for file in files if file.path.endswith((".pem", COMMIT_POINT_FILE))
-    )
-    current, secrets = split_digests(key_digests(home))
-    url_file = commit_point_file(record.parent)
-    urls = (
-        file.sha256
-        for file in files
-        # With Compose, the file exists but is empty while there is no commit point.
-        if Path(file.path) == url_file and (folder / url_file).read_bytes().strip()
-    )
-    copy = KeysCopy(
-        digests=digests,
-        place=place,
-        commit_point=next(urls, None),
-        secrets=secret_digests(home, folder / record.parent.parent),
-    )
-    if not current <= digests:
-        fault = both("thiếu khóa đang dùng", "lacks a current key")
-    elif copy.names_former_commit_point(current):
-        fault = both(
-            "còn địa chỉ của điểm chốt đã thôi dùng", "has the URL of a former commit point"
-        )
-    elif outdated := secrets - copy.secrets:
-        fault = concat(
-            both("chưa có nội dung hiện tại của", "lacks the current"),
-            f" {list_secret_names(outdated)}",
-        )
-    else:
-        warn_if_copy_lacks_root_key(file.path for file in files)
-        return copy
-    again = Installation.from_environment(os.environ).command(Suggestion.COPY_KEYS)  # noqa: TID251 - describes this process
-    raise CopyRejectedError(
-        shown_as,
-        with_commands(
-            concat(fault, "; ", both("hãy sao lại khóa", "copy the keys again"), ":"), again
-        ),
-    )
 
 
 def _is_superseded(bucket: BackupBucket, old: list[BackupName], newer: list[BackupName]) -> bool:

@@ -12,12 +12,13 @@ import threading
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from services.tools.demo.format import SEED
 from services.tools.demo.progress import Progress
-from services.tools.language import LanguageOption
+from services.tools.options import LanguageOption
 from thidua.cli.help import command_help
 from thidua.cli.terminal import preferred_language
 from thidua.errors import ThiduaError
@@ -29,8 +30,6 @@ if TYPE_CHECKING:
 
     from services.tools.demo.narration import Narrator
     from services.tools.demo.sandbox import Sandbox
-
-SEED: Final = Path(__file__).with_name("border-2020.jsonl")
 
 
 @command_help(

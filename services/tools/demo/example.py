@@ -12,19 +12,21 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 import typer
 
+from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
-from services.tools.demo.command import SEED
-from services.tools.demo.format import read_scenario
+from services.tools.demo.format import SEED, read_scenario
 from services.tools.demo.log_reading import read_entries
 from services.tools.demo.narration import Narrator
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.progress import Progress
 from services.tools.demo.results import describe_outcome, names_in
 from services.tools.installing.policy_file import prepare_paper_record
-from services.tools.installing.setup.commands import PagesUnavailableError, publish_registry_event
+from services.tools.installing.setup.invitations import (
+    PagesUnavailableError,
+    publish_registry_event,
+)
 from services.tools.keys.files.root_key import publisher_with_root_key
-from services.tools.running.log_commands import exit_on_error
 from thidua.cli.terminal import preferred_language
 from thidua.cli.verify import EXIT_FAILS
 from thidua.client.door_client import DoorClient

@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.installing.new_log import load_or_create_key
+from services.common.installation.home_folder import load_or_create_key
 from thidua.client.door_client import DoorClient, DoorUnreachableError, Publisher, Reply
 from thidua.client.validation import form_faults
 from thidua.clock import to_ms

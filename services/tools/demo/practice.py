@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 from services.archive.subscribers import SUBSCRIBER
 from services.common.installation.private_files import new_password, password_digest
 from services.tools.installing.provisioning.redis_users import PUBLISHER
-from services.tools.keys.redis_access import AccessNotGrantedError, RedisAccessManager
+from services.tools.keys.redis_grants import AccessNotGrantedError, RedisAccessManager
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import PROJECT_FILE
 from thidua.clock import parse_rfc3339

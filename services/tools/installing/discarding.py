@@ -11,35 +11,28 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from services.archive.store import SealedLog
-from services.caretaker.backups.destination import DISCARDED
+from services.caretaker.backups.settings import BackupSettings
+from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.redis_connection import ANSWER_SECONDS
-from services.common.installation.retired_secrets import RETIRED_FILE
 from services.door.evidence.settings import COMMIT_POINT_FOLDER
-from services.tools.backing_up.backup_command import (
-    ArchiveDir,
-    BackupSettings,
-    DatabaseUrl,
-    EvidenceDir,
-)
-from services.tools.installing.new_log import POLICY_FILE, RECORD
+from services.tools.options import HOME, ArchiveDir, DatabaseUrl, EvidenceDir, Home, RedisUrl
 from services.tools.restoring.steps.committed_log import configured_commit_point
 from services.tools.restoring.steps.restore_log import running_services
 from services.tools.restoring.steps.stored_data import (
+    StillRunningError,
     delete_files_and_read_models,
     delete_from_redis,
+    move_keys_aside,
 )
-from services.tools.running.log_commands import HOME, Home, RedisUrl, exit_on_error
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.cli.help import command_help
-from thidua.clock import WallClock
 from thidua.contracts import SERVICES
 from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError
 from thidua.language import both, concat, labelled
 from thidua.log import Names, read_entry
-from thidua.tlog.log_keys import LOG_KEYS
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
 from thidua_server.service.stream_reader import new_client, wait_for_redis
@@ -47,7 +40,6 @@ from thidua_server.service.stream_reader import new_client, wait_for_redis
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-KEYS: Final = "keys"
 PAGE: Final = 1000
 
 
@@ -65,23 +57,6 @@ class LogNotDiscardableError(RejectError):
         super().__init__(
             concat(f"{origin}: ", what, "; ", both("chưa xóa gì", "nothing was removed"))
         )
-
-
-class StillRunningError(RejectError):
-    """Service processes are still connected and would write to the data being deleted."""
-
-    remedy = concat(
-        both(
-            "Với thidua serve: dừng bằng Ctrl-C hoặc trình quản lý dịch vụ, rồi chạy lại lệnh này.",
-            "With thidua serve: stop it with Ctrl-C or its service manager, then repeat this command.",
-        ),
-        "\n",
-        both("Với Compose", "with Compose"),
-        ": make down && deploy/admin discard",
-    )
-
-    def __init__(self, names: str) -> None:
-        super().__init__(concat(both("hãy dừng các tiến trình", "stop these first"), f": {names}"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -241,17 +216,6 @@ def _delete_commit_point(commit_point: CommitPoint) -> None:
     batches = sorted(bucket.names("log/"), reverse=True)
     for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, CLOSED, IDENTITY):
         bucket.delete(name)
-
-
-def move_keys_aside(home: Path) -> Path:
-    """Move the keys and then the log's initialisation record to ``discarded/``, so that a new log gets new keys."""
-    now = WallClock().now().strftime("%Y%m%dT%H%M%SZ")
-    discarded_folder = home / DISCARDED / now
-    discarded_folder.mkdir(mode=0o700, parents=True)
-    for name in (KEYS, LOG_KEYS, RETIRED_FILE, RECORD, POLICY_FILE):
-        if (home / name).exists():
-            (home / name).rename(discarded_folder / name)
-    return discarded_folder
 
 
 def _format_report(

@@ -2,31 +2,14 @@
 
 from __future__ import annotations
 
-import asyncio
 from pathlib import Path
 from typing import Annotated
 
 import typer
-from pydantic import ValidationError
 
-from services.common.installation.redis_connection import describe_store_error
-from services.tools.installing.new_log import (
-    RECORD,
-    check_commit_point_unused,
-    existing_log_name,
-    genesis_time_ms,
-    is_log_initialised,
-    plan_new_log,
-    recreate_genesis_record,
-    write_genesis_entries,
-    write_genesis_record,
-)
+from services.tools.installing.initialising import initialise
 from thidua.cli.help import command_help
-from thidua.cli.terminal import echo
-from thidua.errors import ThiduaError
-from thidua.language import both, concat
-from thidua_server.service.settings import Settings
-from thidua_server.service.store_faults import StoreRefusedError
+from thidua.language import both
 
 
 @command_help(
@@ -116,41 +99,13 @@ def init(
     The public keys are saved in founded.json and policy.txt. Copy the printed key_fingerprint into the paper
     record.
     """
-    try:
-        options = {"origin": origin, "redis_url": redis_url}
-        settings = Settings.model_validate({key: value for key, value in options.items() if value})
-        rx_ms = genesis_time_ms(founded_at, settings)
-        url = settings.redis_url.get_secret_value()
-        if once and is_log_initialised(origin, url, home / RECORD):
-            if not (home / RECORD).exists():
-                asyncio.run(recreate_genesis_record(home, url))
-            echo(
-                concat(
-                    f"{origin}: ",
-                    both("đã khởi tạo từ trước", "already initialised, nothing was written"),
-                )
-            )
-            return
-        if settings.commit_point_address and not asyncio.run(existing_log_name(url)):
-            check_commit_point_unused(settings.commit_point_address)
-        founding = plan_new_log(
-            home, origin=origin, authority=authority, name_vi=name, name_en=name_en, rx_ms=rx_ms
-        )
-        count = asyncio.run(write_genesis_entries(founding, url))
-    except ValidationError as error:
-        details = "; ".join(
-            f"{'.'.join(map(str, detail['loc']))}: {detail['msg']}" for detail in error.errors()
-        )
-        echo(concat(both("không dùng được", "not usable"), f": {details}"), err=True)
-        raise typer.Exit(1) from None
-    except TimeoutError as error:
-        echo(describe_store_error("Redis", error), err=True)
-        raise typer.Exit(1) from None
-    except StoreRefusedError as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
-        raise typer.Exit(1) from None
-    except (ThiduaError, ValueError) as error:
-        echo(error, err=True)
-        raise typer.Exit(1) from None
-    root = founding.root.verifying_key.spki
-    echo(write_genesis_record(home, origin, count, founding.root_kid, root))
+    initialise(
+        origin,
+        authority,
+        name,
+        home,
+        redis_url=redis_url,
+        name_en=name_en,
+        founded_at=founded_at,
+        once=once,
+    )

@@ -10,10 +10,16 @@ from typing import Final
 
 import typer
 
+from services.common.installation.home_folder import (
+    CHECKPOINT_KEY,
+    POLICY_FILE,
+    RECORD,
+    load_or_create_key,
+)
 from services.common.installation.partition import configured_names, require_default_partition
 from services.common.installation.redis_connection import ANSWER_SECONDS
 from services.common.installation.suggestions import operator_command, with_commands
-from thidua.atomic_files import replacing, write_whole
+from thidua.atomic_files import write_whole
 from thidua.cli.answers import note
 from thidua.client.door_client import Publisher
 from thidua.client.receipts import DOOR
@@ -26,7 +32,7 @@ from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.log import FirstEntries, Names, write_recorded
 from thidua.release import development_warning
-from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.signing import Algorithm, parse_jws
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
@@ -36,7 +42,6 @@ from thidua_server.service.commit_point import IDENTITY
 from thidua_server.service.settings import Settings
 from thidua_server.service.stream_reader import new_client, wait_for_redis
 
-PRIVATE: Final = 0o600
 _SET_UP_IDS: Final[dict[type[EventData], str]] = {
     InvitationIssued: "first-invitation",
     RecordingOfficeNamed: "first-office",
@@ -44,14 +49,8 @@ _SET_UP_IDS: Final[dict[type[EventData], str]] = {
 SIGNING_SERVICES: Final = (*SERVICES, DOOR)
 """The services that sign log entries with their own key; the door signs to confirm stored evidence."""
 
-CHECKPOINT_KEY: Final = "reporting.pem"
-"""The file of the key that signs the archive's checkpoints; its public key is distributed on paper, not in the log."""
 MAX_GENESIS_ENTRIES: Final = 2 + len(SERVICES) + len(SIGNING_SERVICES)
 """The maximum number of genesis entries: the opening, the authority, the judge versions and the service keys."""
-RECORD: Final = "founded.json"
-"""The file name of the genesis record, which contains the log's name and public root key."""
-POLICY_FILE: Final = "policy.txt"
-"""The file name of the trust policy for auditors, which is stored beside the genesis record."""
 
 
 class LogLostError(ThiduaError):
@@ -108,16 +107,6 @@ class LogInUseError(ThiduaError):
                 "the log is not empty: nothing was written",
             )
         )
-
-
-def load_or_create_key(path: Path, algorithm: Algorithm) -> SigningKey:
-    """Load the private key at *path*, first creating it with owner-only permissions if it does not exist."""
-    if not path.exists():
-        path.parent.mkdir(parents=True, exist_ok=True)
-        # A crash must not leave an empty key, which would never be replaced.
-        with replacing(path, mode=PRIVATE) as file:
-            file.write(SigningKey.generate(algorithm).to_pem())
-    return SigningKey.from_pem(path.read_bytes())
 
 
 def plan_new_log(

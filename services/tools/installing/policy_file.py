@@ -1,49 +1,17 @@
-"""``thidua log policy``: the log's policy file and key fingerprint, also for a log of an earlier release."""
+"""The log's policy file and key fingerprint, also for a log of an earlier release."""
 
 from __future__ import annotations
 
 from contextlib import suppress
 from pathlib import Path
-from typing import Annotated
-
-import typer
 
 from services.common.installation.founding_record import GenesisRecord
-from services.tools.installing.new_log import POLICY_FILE
+from services.common.installation.home_folder import POLICY_FILE
 from thidua.atomic_files import write_whole
-from thidua.cli.help import command_help
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.policy import write_policy
-
-
-@command_help(
-    """
-    In mã nhận dạng sổ và tệp chính sách.
-
-    Dùng cho biên bản lập sổ. Chính sách cũng được lưu vào HOME/policy.txt nếu chưa có tệp đó.
-    """
-)
-def show_policy(
-    home: Annotated[
-        Path,
-        typer.Option(
-            help=both(
-                "Thư mục của sổ, chứa founded.json và các khóa.",
-                "The log's home folder, with founded.json and the keys.",
-            ),
-            envvar="THIDUA_HOME",
-        ),
-    ] = Path("thidua-home"),
-) -> None:
-    """
-    Print the key fingerprint and the policy.
-
-    Both are for the paper record. The policy is also saved as HOME/policy.txt, unless that file exists.
-    """
-    policy = GenesisRecord.read(home).policy()
-    typer.echo("\n".join([*prepare_paper_record(home), "", write_policy(policy)]), nl=False)
 
 
 def prepare_paper_record(home: Path) -> list[str]:

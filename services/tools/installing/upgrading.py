@@ -15,7 +15,11 @@ from services.caretaker.backups.atomic_folder import DiskSpaceError
 from services.caretaker.backups.checking import read_log_page, verify_backup
 from services.caretaker.backups.destination import check_manual_target
 from services.caretaker.backups.marker import record_backup, record_verification
+from services.caretaker.backups.settings import BackupSettings
+from services.caretaker.backups.verified_log import load_trust_policy
+from services.caretaker.backups.writing import back_up_from_settings
 from services.caretaker.health.judge_warning import outdated_judge_warnings
+from services.common.installation.exits import exit_on_error
 from services.common.installation.redis_connection import ANSWER_SECONDS
 from services.common.installation.suggestions import Installation, operator_command
 from services.reporting.projector.rebuild import (
@@ -23,22 +27,16 @@ from services.reporting.projector.rebuild import (
     roll_back_generation,
     switch_if_caught_up,
 )
-from services.tools.backing_up.backup_command import (
+from services.tools.options import (
+    HOME,
     ArchiveDir,
-    BackupSettings,
     DatabaseUrl,
     EvidenceDir,
-    back_up_from_settings,
-)
-from services.tools.restoring.steps.restore_log import CLIENT_NAME_PREFIX
-from services.tools.running.log_commands import (
-    HOME,
     Home,
     PolicyFile,
     RedisUrl,
-    exit_on_error,
-    load_trust_policy,
 )
+from services.tools.restoring.steps.restore_log import CLIENT_NAME_PREFIX
 from thidua.cli.answers import AsJson, note, show
 from thidua.cli.help import command_help
 from thidua.clock import WallClock

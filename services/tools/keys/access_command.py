@@ -9,7 +9,7 @@ import typer
 
 from services.common.access.mode import ACCESS, LABELS, Mode, read_mode, store_mode
 from services.common.installation.founding_record import GenesisRecord
-from services.tools.installing.setup.commands import Home
+from services.tools.options import Home
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo

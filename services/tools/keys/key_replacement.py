@@ -7,12 +7,16 @@ It stores no progress. The home folder changes first and the archive's checkpoin
 from __future__ import annotations
 
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.archive.signer import check_stored_notes, countersign_archive
+from services.caretaker.backups.verified_log import verify_for_restore
 from services.common.installation.door_key_files import public_key_in
+from services.common.installation.founding_record import GenesisRecord
+from services.common.installation.home_folder import load_or_create_key
 from services.common.installation.retired_secrets import RetiredSecrets, hash_passwords
-from services.tools.installing.new_log import SIGNING_SERVICES, load_or_create_key
+from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.keys.files.checkpoint_key_file import (
     load_held_keys,
     store_checkpoint_keys,
@@ -24,15 +28,14 @@ from services.tools.keys.files.log_key_trust import (
     find_signing_key,
     read_committed_claims,
 )
-from services.tools.restoring.steps.restore_log import verify_for_restore
 from thidua.client.receipts import DOOR
-from thidua.clock import WallClock
+from thidua.clock import LOCAL, WallClock
 from thidua.deciding.log_index import service_source
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.errors import RejectError
 from thidua.language import both
 from thidua.ownership import copy_owner
-from thidua.signing import Algorithm
+from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.log_keys import LOG_KEYS, read_log_keys, write_log_keys
 from thidua.tlog.notes import MOST_SIGNATURES, NoteSigner
 from thidua.tlog.policy import Policy
@@ -41,12 +44,12 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.common.installation.founding_record import GenesisRecord
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
     from thidua.audit.verifying import Progress
     from thidua.signing import SigningKey
     from thidua.tlog.notes import NoteKey
     from thidua_server.service.commit_point import CommitPoint
+
 
 PENDING_KEY: Final = "reporting-next.pem"
 MOST_KEYS: Final = MOST_SIGNATURES // 2
@@ -178,3 +181,14 @@ class KeyReplacement:
         key = load_or_create_key(path, Algorithm.EDDSA)
         copy_owner(self.folder, path)
         return key
+
+
+def describe_last_replacement(home: Path) -> str | None:
+    """Return a sentence on when the log's key was last replaced, or ``None`` if it never was."""
+    if len(GenesisRecord.read(home).log_keys) == 1:
+        return None
+    replaced = RetiredSecrets.read(home).replaced
+    if replaced is None:
+        return both("Khóa đã được thay trước đây.", "The keys were replaced earlier.")
+    moment = f"{replaced.astimezone(LOCAL):%d/%m/%Y %H:%M}"
+    return both(f"Khóa đã được thay lúc {moment}.", f"The keys were replaced on {moment}.")

@@ -6,11 +6,9 @@ It stores no progress. Each run finds the remaining steps from the log and the k
 
 from __future__ import annotations
 
-import asyncio
 import json
 import os
 import shlex
-from contextlib import closing
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import count
@@ -20,38 +18,30 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_der_public_key
 
+from services.caretaker.backups.verified_log import verify_for_restore
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.suggestions import Installation, Suggestion
 from services.tools.keys.files.root_key import RootKey, find_pages_url, publisher_with_root_key
-from services.tools.refusals import describe_refusal
-from services.tools.restoring.steps.restore_log import LogToRestore, verify_for_restore
-from services.tools.running.judge_version import UNITS
-from services.tools.running.log_commands import HOME, Home, RedisUrl, run_with_log
+from services.tools.keys.key_events import OWNER, publish_in_order, read_current_keys
+from services.tools.options import HOME, Home, RedisUrl
 from thidua.cli.answers import AsJson, show
 from thidua.cli.help import command_help
-from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL, of_form
 from thidua.client.key_request import KeyRequest
-from thidua.client.receipts import DOOR, DOOR_KID
-from thidua.clock import parse_instant
+from thidua.client.receipts import DOOR_KID
 from thidua.contracts.units import KeyRevoked
-from thidua.deciding.log_index import service_source
 from thidua.errors import RejectError
 from thidua.language import both, concat, labelled
 from thidua.signing.base64url import decode_base64url
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterator, Mapping
 
-    from thidua.client.door_client import Publisher, Reply
-    from thidua.contracts import EventData
+    from thidua.client.door_client import Publisher
     from thidua.deciding.registry import Key
-    from thidua_server.redis_log.redis_log import RedisLog
 
-OWNER: Final = service_source(DOOR)
 _REASON: Final = "Thay khóa của cổng tiếp nhận"
-_PAGE: Final = 1000
 _RESTART_UNDER_COMPOSE: Final = "make up && deploy/admin compose restart door"
 
 
@@ -68,17 +58,6 @@ class KeyNameUsedError(RejectError):
                 ),
             )
         )
-
-
-class StepNotRecordedError(RejectError):
-    """The log has not recorded an event of the replacement."""
-
-    remedy = both(
-        "Khắc phục rồi chạy lại đúng lệnh này.", "Fix that, then run the same command again."
-    )
-
-    def __init__(self, data: EventData, reply: Reply) -> None:
-        super().__init__(concat(f"{data.TYPE}: ", describe_refusal(reply)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,18 +177,6 @@ def replace_door_key(
     show(document, lines, as_json=as_json)
 
 
-def read_current_keys(log: LogToRestore, redis_url: str | None) -> dict[str, Key]:
-    """Add to *log* the entries that follow it in Redis, and return every key that was ever registered."""
-
-    async def catch_up(live: RedisLog) -> dict[str, Any]:
-        while entries := await live.read(log.kept.position, _PAGE):
-            for entry in entries:
-                log.add(entry.raw)
-        return log.registered_keys()
-
-    return asyncio.run(run_with_log(redis_url, log.origin, catch_up))
-
-
 def _check_name(kid: str, keys: Mapping[str, Key], files: DoorKeyFiles) -> None:
     """Raise :class:`KeyNameUsedError` unless *kid* is unused or names a replacement that this folder has begun."""
     key = keys.get(kid)
@@ -228,22 +195,6 @@ def _unused_name(keys: Mapping[str, Key]) -> str:
 def _publish(unsigned: _Unsigned, root: Publisher, url: str) -> None:
     registration = [unsigned.registration.data_by(root.source)] if unsigned.registration else []
     publish_in_order([*registration, *unsigned.revocations], root, url)
-
-
-def publish_in_order(events: Iterable[EventData], root: Publisher, url: str) -> None:
-    """Publish *events* in the authority's registry; raise :class:`StepNotRecordedError` at the first that is not recorded."""
-    with closing(DoorClient(url)) as door:
-        door.sign_in(root)
-        root.heads[UNITS] = door.head(root.kid, UNITS)
-        status = door.status()
-        now = parse_instant(status["clock"]) if status.get("sandbox") else None
-        for data in events:
-            authority = root.source.rpartition("/")[2]
-            jws = root.sign(data.TYPE, authority, data.model_dump(mode="json"), time=now)
-            reply = door.send(jws)
-            if reply.outcome != "recorded":
-                raise StepNotRecordedError(data, reply)
-            root.entered(data.TYPE, jws)
 
 
 def _event_file(data: KeyRevoked, authority: str) -> dict[str, Any]:

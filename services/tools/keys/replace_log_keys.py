@@ -15,6 +15,7 @@ import typer
 from services.archive.store import ArchiveLockedError, SealedLog
 from services.common.installation.door_key_files import public_key_in
 from services.common.installation.founding_record import GenesisRecord
+from services.common.installation.home_folder import POLICY_FILE
 from services.common.installation.retired_secrets import TASK, RetiredSecrets, hash_passwords
 from services.common.installation.suggestions import (
     Installation,
@@ -22,22 +23,16 @@ from services.common.installation.suggestions import (
     operator_command,
     with_commands,
 )
-from services.tools.installing.new_log import POLICY_FILE, SIGNING_SERVICES
-from services.tools.keys.key_replacement import KeyReplacement
+from services.tools.installing.new_log import SIGNING_SERVICES
+from services.tools.keys.key_replacement import KeyReplacement, describe_last_replacement
 from services.tools.keys.root_grants import RootGrants
+from services.tools.options import HOME, Fingerprint, Home, parse_fingerprint_option
 from services.tools.restoring.steps.committed_log import configured_commit_point
-from services.tools.running.log_commands import (
-    HOME,
-    Fingerprint,
-    Home,
-    parse_fingerprint_option,
-)
 from thidua.cli.answers import AsJson, show
 from thidua.cli.help import command_help
 from thidua.cli.progress import progress_bar
 from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR
-from thidua.clock import LOCAL
 from thidua.deciding.log_index import service_key_id, service_source
 from thidua.errors import RejectError
 from thidua.language import both, concat, labelled
@@ -47,7 +42,7 @@ from thidua.tlog.key_fingerprint import key_fingerprint
 if TYPE_CHECKING:
     from collections.abc import Container, Iterator
 
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
 
 
 class StillRunningError(RejectError):
@@ -198,17 +193,6 @@ def _find_remaining(
 def _unused_kid(service: str, used: Container[str]) -> str:
     names = (f"{service_key_id(service)}-{number}" for number in count(2))
     return next(name for name in names if name not in used)
-
-
-def describe_last_replacement(home: Path) -> str | None:
-    """Return a sentence on when the log's key was last replaced, or ``None`` if it never was."""
-    if len(GenesisRecord.read(home).log_keys) == 1:
-        return None
-    replaced = RetiredSecrets.read(home).replaced
-    if replaced is None:
-        return both("Khóa đã được thay trước đây.", "The keys were replaced earlier.")
-    moment = f"{replaced.astimezone(LOCAL):%d/%m/%Y %H:%M}"
-    return both(f"Khóa đã được thay lúc {moment}.", f"The keys were replaced on {moment}.")
 
 
 def _format_state(

@@ -16,7 +16,7 @@ from thidua.log import read_entry
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import platform
-import re
 import zipfile
 from importlib.metadata import distributions
 from pathlib import Path
@@ -13,7 +12,9 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from services.caretaker.health.assessment import assess_health
-from services.tools.monitoring.status import create_poller, format_report
+from services.caretaker.health.polling import create_poller
+from services.common.installation.redaction import redact_secrets
+from services.tools.monitoring.status_report import format_report
 from thidua.cli.answers import SCHEMA_VERSION, note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
@@ -27,20 +28,6 @@ if TYPE_CHECKING:
 
 DATE: Final = (1980, 1, 1, 0, 0, 0)
 """The fixed timestamp of every zip member, which makes the bundle reproducible."""
-_CREDENTIALS: Final = (
-    re.compile(r"(?<=://)[^/@\s\"]+(?=@)"),
-    re.compile(r"-----BEGIN [A-Z ]+-----.*?(?:-----END [A-Z ]+-----|\Z)", re.DOTALL),
-    re.compile(r"(?<=password=)[^&\s\"\\]+"),
-    re.compile(r"\bBearer\s+\S+", re.IGNORECASE),
-)
-_SECRET: Final = (
-    *_CREDENTIALS,
-    # THIDUA_SECRETS, THIDUA_SECRETS_DIR and the _FILE settings are only paths.
-    re.compile(
-        r"\bTHIDUA_(?!SECRETS(?:_DIR)?\b)(?:\w*SECRET\w*|PUBLISHER_TOKENS|READ_TOKEN|WEBHOOKS|ALERTS)(?<!_FILE)"
-        r"""[ \t]*=[ \t]*(?:"[^"]+"|'[^']+'|(?:(?<==)#|[^\s"'#])[^\n"\\]*)"""
-    ),
-)
 
 
 class BundleExistsError(RejectError):
@@ -75,18 +62,6 @@ def build_support_bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> 
         ),
     }
     return {name: redact_secrets(text) for name, text in members.items()}
-
-
-def contains_credentials(text: str) -> bool:
-    """Return whether *text* contains URL credentials, a private key or a bearer token."""
-    return any(pattern.search(text) for pattern in _CREDENTIALS)
-
-
-def redact_secrets(text: str) -> str:
-    """Return *text* with URL credentials, private keys, bearer tokens and secret settings redacted."""
-    for pattern in _SECRET:
-        text = pattern.sub("…", text)
-    return text
 
 
 def write_bundle(path: Path, members: Mapping[str, str]) -> None:

@@ -11,22 +11,23 @@ import typer
 
 from services.archive.store import SealedLog
 from services.caretaker.backups.evidence_copy import evidence_recorded_as_stored
+from services.caretaker.backups.settings import BackupSettings
+from services.caretaker.backups.verified_log import LogToRestore, load_trust_policy
+from services.common.installation.exits import exit_on_error
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import FolderStore, StoreDamagedError, copy_upload
-from services.tools.backing_up.backup_command import (
+from services.tools.log_access import run_with_log
+from services.tools.options import (
+    HOME,
     ArchiveDir,
-    BackupSettings,
     DatabaseUrl,
     EvidenceDir,
+    Home,
+    PolicyFile,
+    RedisUrl,
 )
-from services.tools.installing.discarding import StillRunningError
-from services.tools.restoring.restore_command import (
-    AcceptLoss,
-    Access,
-    KeysFolder,
-    Reason,
-    run_restore,
-)
+from services.tools.restoring.options import AcceptLoss, Access, KeysFolder, Reason
+from services.tools.restoring.steps.backup_restore import run_restore
 from services.tools.restoring.steps.committed_log import (
     configured_commit_point,
     fill_redis,
@@ -34,16 +35,8 @@ from services.tools.restoring.steps.committed_log import (
     require_commit_point,
 )
 from services.tools.restoring.steps.restore_files import chown_to_folder_owner
-from services.tools.restoring.steps.restore_log import LogToRestore, running_services
-from services.tools.running.log_commands import (
-    HOME,
-    Home,
-    PolicyFile,
-    RedisUrl,
-    exit_on_error,
-    load_trust_policy,
-    run_with_log,
-)
+from services.tools.restoring.steps.restore_log import running_services
+from services.tools.restoring.steps.stored_data import StillRunningError
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.cli.help import command_help
 from thidua.errors import SettingsError

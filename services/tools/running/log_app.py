@@ -1,13 +1,18 @@
-"""``thidua log``: the operator's commands on the log, and those that set it up and admit people to it."""
+"""``thidua log``: the group of the operator's commands on the log, which serve several jobs."""
 
 import typer
 
+from services.common.installation.exits import exit_on_error
+from services.tools.installing.policy_command import show_policy
 from services.tools.installing.setup.commands import invite, set_up
 from services.tools.keys.access_command import access
+from services.tools.keys.authority_keys import authority_keys
 from services.tools.keys.replace_door_key import replace_door_key
 from services.tools.keys.replace_log_keys import replace_keys
-from services.tools.running import log_commands
-from services.tools.running.log_commands import exit_on_error
+from services.tools.restoring.log_commands import lift_alarm, restore_log
+from services.tools.running.correct_clock import correct_clock
+from services.tools.running.judge_version import judge_version
+from services.tools.running.log_commands import remove_stray_entries, trim_log
 from thidua.language import both
 
 app = typer.Typer(
@@ -18,7 +23,14 @@ app = typer.Typer(
     ),
     no_args_is_help=True,
 )
-app.registered_commands += log_commands.app.registered_commands
+app.command("restore")(restore_log)
+app.command("trim")(trim_log)
+app.command("lift-alarm")(lift_alarm)
+app.command("remove-strays")(remove_stray_entries)
+app.command("judge-version")(exit_on_error()(judge_version))
+app.command("correct-clock")(exit_on_error()(correct_clock))
+app.command("authority-keys")(exit_on_error()(authority_keys))
+app.command("policy")(exit_on_error()(show_policy))
 app.command("set-up")(exit_on_error()(set_up))
 app.command("access")(exit_on_error()(access))
 app.command("invite")(exit_on_error()(invite))

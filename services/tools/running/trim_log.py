@@ -10,7 +10,7 @@ from services.archive.trimming import (
     latest_final_checkpoint,
     trim_limits,
 )
-from services.tools.restoring.steps.restore_log import archive_folder, check_merkle_tree
+from services.caretaker.backups.verified_log import archive_folder, check_merkle_tree
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside

@@ -18,8 +18,9 @@ from services.common.installation.redis_connection import open_full_log_reader, 
 from services.common.vault import Erasure, Vault
 from services.door.recent_events import RecentEventCache
 from services.door.registry_cache import RegistryCache
-from services.tools.backing_up import vault_command as backup_commands
+from services.tools.backing_up.vault_command import backup
 from services.tools.keys.files.root_key import ROOT_KEY_FILE, open_root_key, require_root_key
+from services.tools.restoring.vault_command import restore
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -476,8 +477,8 @@ def erase(
         raise typer.Exit(Exit.UNAVAILABLE if item.state in _PENDING_STATES else Exit.REFUSED)
 
 
-app.command("backup")(backup_commands.backup)
-app.command("restore")(backup_commands.restore)
+app.command("backup")(backup)
+app.command("restore")(restore)
 
 _PENDING_STATES: Final = (State.QUEUED, State.SIGNED)
 

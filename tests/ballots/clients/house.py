@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
 from services.archive.store import Archive
+from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.tools.demo.format import read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.demo.sandbox import plan_sandbox_log
-from services.tools.installing.new_log import CHECKPOINT_KEY, load_or_create_key
 from tests.support.loopback import listening
 from tests.support.paths import THREE
 from thidua.audit.authentic import Authenticity

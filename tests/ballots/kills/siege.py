@@ -14,9 +14,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.archive.store import SealedLog
+from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import sandbox
-from services.tools.installing.new_log import CHECKPOINT_KEY, load_or_create_key
 from tests.ballots.clients.house import UNTIL
 from tests.ballots.clients.people import CommandResult, Person
 from tests.ballots.clients.town import CYCLE, VotingEnvironment, done, move_in, recorded_data

@@ -3,7 +3,7 @@
 import httpx
 from typer.testing import CliRunner
 
-from services.tools.installing.new_log import CHECKPOINT_KEY
+from services.common.installation.home_folder import CHECKPOINT_KEY
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
 from thidua.cli.app import app
 from thidua.client.access import read_token_digest

@@ -4,10 +4,10 @@ import pytest
 from typer.testing import CliRunner
 
 from services.caretaker.backups.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
+from services.caretaker.backups.settings import BackupSettings
 from services.common.access.guard import AccessConfiguration
 from services.common.access.mode import read_mode, store_mode
 from services.common.access.settings import AccessSettings
-from services.tools.backing_up.backup_command import BackupSettings
 from services.tools.installing.provisioning.secrets_folder import SecretsFolder
 from services.tools.restoring.steps.restored_access import restored_mode
 from services.tools.running.log_app import app as log_commands

@@ -6,7 +6,7 @@ from typing import Any
 
 from pydantic import SecretStr
 
-from services.tools.installing.new_log import load_or_create_key
+from services.common.installation.home_folder import load_or_create_key
 from thidua.signing import Algorithm
 
 STUB = """

@@ -14,6 +14,7 @@ from fastapi import FastAPI
 
 from services.archive.store import Archive, SealedLog
 from services.common.access.guard import AccessConfiguration
+from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
 from services.door.responses import logged_event_response
 from services.portal.core.ledger.dry_run import run_event
 from services.portal.core.ledger.ledger import Ledger, LiveLedger
@@ -23,11 +24,7 @@ from services.reporting.engine.database import open_engine
 from services.tools.demo.format import read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
-from services.tools.installing.new_log import (
-    CHECKPOINT_KEY,
-    load_or_create_key,
-    plan_new_log,
-)
+from services.tools.installing.new_log import plan_new_log
 from tests.portal.support.sitting import open_key
 from tests.shared.browser.door import PROBLEM, Answer, Served, body_of, respond
 from tests.support.clock import real_now

@@ -12,10 +12,10 @@ import httpx
 import typer
 from typer.testing import CliRunner
 
+from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.tools.backing_up.backup_command import backup
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.sandbox import Sandbox
-from services.tools.installing.new_log import CHECKPOINT_KEY, RECORD
 from services.tools.restoring.restore_command import restore
 from services.tools.running.runtime.processes import System
 from tests.support.servers import own_redis

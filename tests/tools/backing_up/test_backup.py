@@ -48,8 +48,8 @@ from services.caretaker.backups.manifest import (
 )
 from services.caretaker.health.assessment import PROCESSES
 from services.caretaker.health.backup_marker import FILE as MARKER
+from services.common.installation.home_folder import RECORD
 from services.door.evidence.store import SPOOL_FOLDER, FolderStore
-from services.tools.installing.new_log import RECORD
 from services.tools.monitoring.status import status
 from services.tools.running.trim_log import count_backed_up_entries
 from tests.support.clock import real_now

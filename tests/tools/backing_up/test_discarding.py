@@ -13,10 +13,11 @@ import typer
 from sqlalchemy import inspect
 from typer.testing import CliRunner
 
+from services.common.installation.home_folder import RECORD
 from services.reporting.engine.database import create_bookkeeping_tables, open_engine
-from services.tools.installing.discarding import StillRunningError, discard
+from services.tools.installing.discarding import discard
 from services.tools.installing.init import init
-from services.tools.installing.new_log import RECORD
+from services.tools.restoring.steps.stored_data import StillRunningError
 from thidua.log import Names
 from thidua_server.service.commit_point import Batch, CommitPoint
 

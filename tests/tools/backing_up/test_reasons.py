@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.tools.running.log_commands import app
+from services.tools.running.log_app import app
 from tests.tools.backing_up.houses import RESTORE, RUN
 
 if TYPE_CHECKING:

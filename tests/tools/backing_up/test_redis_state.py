@@ -8,13 +8,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import redis
 
-from services.caretaker.backups.redis_state import (
-    RedisSnapshot,
-    parse_snapshot,
-    restore_pending_events,
-    restore_snapshot,
-    take_snapshot,
-)
+from services.caretaker.backups.redis_state import RedisSnapshot, parse_snapshot, take_snapshot
+from services.tools.restoring.steps.redis_snapshot import restore_pending_events, restore_snapshot
 from thidua.errors import LogCorruptError
 from thidua.log import Names
 from thidua.tlog.faults import ArchiveFaultError

@@ -35,9 +35,9 @@ from services.caretaker.backups.schedule.backup_settings import BackupScheduleSe
 from services.caretaker.backups.schedule.backup_status import report_backups
 from services.caretaker.backups.schedule.backup_tasks import back_up_change, back_up_log
 from services.caretaker.health.backup_marker import FILE, read_marker
+from services.common.installation.exits import VERIFICATION_ERRORS
 from services.tools.backing_up.schedule_commands import app
 from services.tools.installing.provisioning.redis_users import render_redis_acl
-from services.tools.running.log_commands import VERIFICATION_ERRORS
 from tests.support.clock import real_now
 from tests.support.servers import own_redis
 from tests.tools.backing_up.houses import restored

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.tools.monitoring.doctor import contains_credentials, redact_secrets
+from services.common.installation.redaction import contains_credentials, redact_secrets
 
 
 @pytest.mark.parametrize(

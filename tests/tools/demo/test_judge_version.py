@@ -4,8 +4,7 @@ import json
 
 import pytest
 
-from services.tools.demo.command import SEED
-from services.tools.demo.format import ScenarioError, parse_scenario, read_scenario
+from services.tools.demo.format import SEED, ScenarioError, parse_scenario, read_scenario
 from services.tools.demo.rehearsal import with_judge_version
 from services.tools.demo.sandbox import plan_sandbox_log
 from thidua.deciding.judge_versions import NEWEST

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.demo.command import SEED
+from services.tools.demo.format import SEED
 from services.tools.demo.sandbox import JUDGES
 from tests.support.played import played
 from thidua.contracts import CONTRACTS

@@ -47,8 +47,8 @@ from services.caretaker.backups.schedule.task_process import (
 )
 from services.caretaker.health.backup_marker import FILE as MARKER_FILE
 from services.caretaker.health.backup_marker import as_checked, has_changed, read_marker
+from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError, reach
-from services.tools.installing.new_log import RECORD
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 

@@ -46,19 +46,17 @@ from services.caretaker.backups.schedule.backup_state import (
     read_record,
     write_record,
 )
+from services.caretaker.backups.settings import BackupSettings
+from services.caretaker.backups.vault_backup import read_vault_backup, write_vault_backup
+from services.caretaker.backups.verified_log import load_trust_policy
+from services.caretaker.backups.writing import allow_trimming, write_backup
 from services.caretaker.health.backup_marker import FILE as MARKER_FILE
 from services.caretaker.health.backup_marker import read_marker
 from services.common.database_url import parse_database_url
+from services.common.installation.exits import VERIFICATION_ERRORS, exit_on_error
 from services.common.installation.founding_record import GenesisRecord
-from services.tools.backing_up.backup_command import BackupSettings, allow_trimming, write_backup
-from services.tools.backing_up.vault_command import read_vault_backup, write_vault_backup
-from services.tools.installing.new_log import POLICY_FILE, RECORD
-from services.tools.monitoring.doctor import redact_secrets
-from services.tools.running.log_commands import (
-    VERIFICATION_ERRORS,
-    exit_on_error,
-    load_trust_policy,
-)
+from services.common.installation.home_folder import POLICY_FILE, RECORD
+from services.common.installation.redaction import redact_secrets
 from thidua.atomic_files import sync_folders
 from thidua.cli.terminal import echo
 from thidua.clock import WallClock

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from services.common.installation.home_folder import RECORD
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE
-from services.tools.installing.new_log import RECORD
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from thidua.errors import RejectError, SettingsError
 from thidua.language import both

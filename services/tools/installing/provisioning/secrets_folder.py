@@ -27,6 +27,12 @@ from services.common.installation.founding_record import (
     generate_log_name,
     has_example_domain,
 )
+from services.common.installation.home_folder import (
+    CHECKPOINT_KEY,
+    POLICY_FILE,
+    RECORD,
+    load_or_create_key,
+)
 from services.common.installation.key_digests import DIGESTS_FILE, key_digests
 from services.common.installation.private_files import (
     PRIVATE,
@@ -46,13 +52,7 @@ from services.common.installation.store_address import (
     postgres_address,
     redis_address,
 )
-from services.tools.installing.new_log import (
-    CHECKPOINT_KEY,
-    POLICY_FILE,
-    RECORD,
-    SIGNING_SERVICES,
-    load_or_create_key,
-)
+from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.installing.provisioning.postgres_roles import create_roles_sql
 from services.tools.installing.provisioning.redis_users import (
     ROLES,

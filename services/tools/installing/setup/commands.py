@@ -14,12 +14,9 @@ import typer
 
 from services.caretaker.health.entry_points import has_proxy
 from services.common.access.mode import ACCESS, parse_mode, store_mode
-from services.tools.installing.init import init
-from services.tools.installing.new_log import (
-    RECORD,
-    check_commit_point_unused,
-    existing_log_name,
-)
+from services.common.installation.home_folder import RECORD
+from services.tools.installing.initialising import initialise
+from services.tools.installing.new_log import check_commit_point_unused, existing_log_name
 from services.tools.installing.policy_file import prepare_paper_record
 from services.tools.installing.setup.first_entries import initialise_log
 from services.tools.installing.setup.identity import (
@@ -31,8 +28,14 @@ from services.tools.installing.setup.identity import (
     check_identity,
     code_from_name,
 )
+from services.tools.installing.setup.invitations import (
+    InvitationRefusedError,
+    PagesUnavailableError,
+    publish_registry_event,
+    setup_link_lines,
+)
 from services.tools.keys.files.root_key import RootKey, publisher_with_root_key
-from services.tools.refusals import describe_refusal
+from services.tools.options import Home
 from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
@@ -40,35 +43,20 @@ from thidua.client.answers import NoVerdictError, naming_certificate, read_answe
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient, _unreachable
 from thidua.client.identity import DEFAULT_URL
-from thidua.client.invitation import SETUP_PATH
 from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
-from thidua.clock import parse_instant
 from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2, KeyRevoked
-from thidua.errors import RejectError, RetryError
-from thidua.language import Message, both, concat, join
+from thidua.errors import RejectError
+from thidua.language import both, concat, join
 from thidua.network import Transport
 from thidua_server.service.embedded_redis import LOOPBACK
 from thidua_server.service.settings import Settings
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from thidua.client.door_client import Publisher
-    from thidua.contracts import EventData
 
 DEFAULT_SITE: Final = f"http://{LOOPBACK}:8080"
 _REPLACED: Final = "Khóa bị mất, đã thay bằng khóa mới"
-Home = Annotated[
-    Path,
-    typer.Option(
-        help=both(
-            "Thư mục của sổ, chứa founded.json và các khóa.",
-            "The log's home folder, with founded.json and the keys.",
-        ),
-        envvar="THIDUA_HOME",
-    ),
-]
 Site = Annotated[
     str,
     typer.Option(
@@ -76,22 +64,6 @@ Site = Annotated[
         envvar="THIDUA_PUBLIC_URL",
     ),
 ]
-
-
-class InvitationRefusedError(RejectError):
-    """An error raised when the log refuses an invitation event, or when no unconfirmed key has the given check code."""
-
-
-class PagesUnavailableError(RetryError):
-    """The list of invitations could not be read."""
-
-    remedy = both(
-        "Hãy khởi động hệ thống, hoặc nêu đúng --pages-url.",
-        "Start the system, or give the right --pages-url.",
-    )
-
-    def __init__(self, url: str) -> None:
-        super().__init__(f"{url}: " + both("không trả lời", "does not answer"))
 
 
 class FormUnreachableError(RejectError):
@@ -109,21 +81,6 @@ class FormUnreachableError(RejectError):
                 "the set-up form cannot be opened while HTTPS is on; no log was initialised",
             )
         )
-
-
-def setup_link_lines(site: str, link: InvitationLink) -> Iterator[str]:
-    """Yield the console message that announces the set-up link."""
-    yield (
-        both(
-            "Mở đường dẫn này bằng trình duyệt để cài đặt", "open this link in a browser to set up"
-        )
-        + ":"
-    )
-    yield ""
-    url = link.url(site, SETUP_PATH)
-    yield "    " + Message(url, vi=url, en=link.url(site, f"/en{SETUP_PATH}"))
-    yield ""
-    yield both("Chỉ dùng một lần; đừng gửi cho người khác.", "It works once; do not share it.")
 
 
 @command_help(
@@ -203,7 +160,7 @@ def set_up(
     given = {setting: value for setting, value in options.items() if value}
     if name or (home / RECORD).exists() or asyncio.run(existing_log_name(redis_url)):
         code = authority or code_from_name(name)
-        init(
+        initialise(
             settings.origin,
             code,
             name,
@@ -368,18 +325,3 @@ def _key_with_check_code(
         both("không có khóa nào chờ xác nhận với mã này", "no waiting key has this check code"),
     )
     raise InvitationRefusedError(message)
-
-
-def publish_registry_event(door: DoorClient, publisher: Publisher, data: EventData) -> None:
-    """Publish an event in the registry of the publisher's authority; raise ``InvitationRefusedError`` unless it is recorded."""
-    status = door.status()
-    now = parse_instant(status["clock"]) if status.get("sandbox") else None
-    authority = publisher.source.rpartition("/")[2]
-    jws = publisher.sign(data.TYPE, authority, data.model_dump(mode="json"), time=now)
-    # The dry run keeps a refusal out of the log, for example under an older judge version.
-    reply = door.rehearse(jws)
-    if reply.document.get("code") is None:
-        reply = door.send(jws)
-    if reply.outcome != "recorded":
-        raise InvitationRefusedError(describe_refusal(reply))
-    publisher.entered(data.TYPE, jws)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.archive.signer import parse_checkpoint_signer
-from services.tools.installing.new_log import CHECKPOINT_KEY, POLICY_FILE, PRIVATE
-from services.tools.restoring.steps.restore_log import KeyMismatchError
+from services.caretaker.backups.verified_log import KeyMismatchError
+from services.common.installation.home_folder import CHECKPOINT_KEY, POLICY_FILE, PRIVATE
 from thidua.atomic_files import replacing, write_whole
 from thidua.errors import MalformedError
 from thidua.ownership import copy_owner

@@ -6,11 +6,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from services.caretaker.backups.manifest import check_files, read_keys_manifest
+from services.caretaker.backups.verified_log import KeyMismatchError
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
+from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from services.common.installation.suggestions import operator_command
-from services.tools.installing.new_log import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
+from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.keys.files.checkpoint_key_file import load_current_signer
-from services.tools.restoring.steps.restore_log import KeyMismatchError
 from services.units.domain import JUDGE as UNITS
 from thidua.client.receipts import DOOR
 from thidua.contracts import SERVICES
@@ -23,7 +24,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.caretaker.backups.redis_state import RedisSnapshot
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
     from thidua.signing import SigningKey
     from thidua.tlog.notes import NoteKey, NoteSigner
 

@@ -12,8 +12,8 @@ import typer
 from services.caretaker.backups.create import check_folders_separate
 from services.caretaker.backups.destination import require_folder
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
+from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
-from services.tools.backing_up.folder_commands import parse_place
 from services.tools.keys.files.encrypted_copy import (
     ENCRYPTED_KEYS,
     PassphraseError,
@@ -28,15 +28,15 @@ from services.tools.keys.files.root_key import (
     open_root_key,
     require_root_key,
 )
+from services.tools.keys.key_replacement import describe_last_replacement
 from services.tools.keys.replace_keys import steps
 from services.tools.keys.replace_keys.progress import Progress, Stage
 from services.tools.keys.replace_keys.signing_keys import fetch_root_keys
 from services.tools.keys.replace_keys.systems import ComposeSystem, ServedSystem
 from services.tools.keys.replace_keys.wording import describe_plan, describe_result
-from services.tools.keys.replace_log_keys import describe_last_replacement
-from services.tools.running.log_commands import exit_on_error
+from services.tools.options import DEFAULT_DATA, Data, parse_place
 from services.tools.running.runtime.compose_host import ComposeHost
-from services.tools.running.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
+from services.tools.running.serve.children import interrupt_on_signals
 from services.tools.running.serve.data_folder import DataFolder
 from thidua.cli.answers import note
 from thidua.cli.help import command_help

@@ -11,11 +11,11 @@ from itertools import count
 from typing import TYPE_CHECKING, Final
 
 from services.common.installation.door_key_files import DoorKeyFiles, public_key_in
+from services.common.installation.home_folder import load_or_create_key
 from services.common.installation.retired_secrets import RetiredSecrets
-from services.tools.installing.new_log import load_or_create_key
 from services.tools.keys.files.root_key import ROOT_KEY_FILE, RootKeyInactiveError
-from services.tools.keys.replace_door_key import OWNER as DOOR_OWNER
-from services.tools.keys.replace_door_key import publish_in_order, read_current_keys
+from services.tools.keys.key_events import OWNER as DOOR_OWNER
+from services.tools.keys.key_events import publish_in_order, read_current_keys
 from services.tools.keys.root_grants import RootGrants
 from thidua.atomic_files import write_whole
 from thidua.client.door_client import Publisher
@@ -30,8 +30,8 @@ from thidua.signing import Algorithm
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from services.caretaker.backups.verified_log import LogToRestore
     from services.common.installation.founding_record import GenesisRecord
-    from services.tools.restoring.steps.restore_log import LogToRestore
     from thidua.contracts import EventData
     from thidua.deciding.registry import Key
     from thidua.signing import SigningKey

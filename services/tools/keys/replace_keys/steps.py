@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from services.archive.store import ArchiveLockedError, SealedLog
 from services.common.installation.founding_record import UNFINISHED_REPLACEMENT, GenesisRecord
 from services.tools.backing_up.encrypted_keys import open_keys_copy, write_encrypted
-from services.tools.backing_up.schedule_commands import record_copy
+from services.tools.backing_up.recorded_copies import record_copy
 from services.tools.keys.key_replacement import KeyReplacement
 from services.tools.keys.replace_keys.progress import Progress, Stage
 from services.tools.keys.replace_keys.signing_keys import SigningKeys, delete_root_keys

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from pathlib import Path
 
+    from services.caretaker.backups.verified_log import LogToRestore
     from services.tools.keys.replace_keys.systems import System
-    from services.tools.restoring.steps.restore_log import LogToRestore
 
 
 def describe_plan(system: System, copy: Path, *, keeps_root_key: bool) -> Iterator[str]:

@@ -9,8 +9,9 @@ from services.caretaker.backups.checking import verify_backup
 from services.caretaker.backups.create import CONFIGURATION
 from services.caretaker.backups.destination import log_identifier
 from services.caretaker.backups.manifest import InvalidBackupError
+from services.common.installation.exits import VERIFICATION_ERRORS
+from services.common.installation.home_folder import RECORD
 from services.tools.backing_up.backup_trust import BackupTrust, trust_backup
-from services.tools.installing.new_log import RECORD
 from services.tools.keys.files.log_key_trust import Claim, choose_log_keys
 from services.tools.restoring.recover.histories import (
     DAMAGE,
@@ -20,7 +21,6 @@ from services.tools.restoring.recover.histories import (
     read_histories,
 )
 from services.tools.restoring.recover.sources import format_moment
-from services.tools.running.log_commands import VERIFICATION_ERRORS
 from thidua.cli.answers import note
 from thidua.cli.progress import progress_bar
 from thidua.clock import from_ms

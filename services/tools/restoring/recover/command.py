@@ -12,11 +12,14 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from services.caretaker.backups.manifest import SETTINGS_COPY
+from services.common.installation.exits import exit_on_error
+from services.common.installation.home_folder import RECORD
 from services.common.installation.scratch import scratch_folder
 from services.common.installation.suggestions import FOLDER, with_commands
-from services.tools.installing.new_log import RECORD
 from services.tools.keys.files.log_key_trust import FormerKeyError
 from services.tools.keys.files.root_key import ROOT_KEY_FILE
+from services.tools.options import DEFAULT_DATA, Data, PolicyFile
+from services.tools.restoring.options import AcceptFormerKey, Reason
 from services.tools.restoring.recover import steps
 from services.tools.restoring.recover.findings import Findings, read_files, read_redis
 from services.tools.restoring.recover.keys_copy import KeysCopy, is_keys_copy, open_keys
@@ -30,10 +33,8 @@ from services.tools.restoring.recover.sites import (
     stop_rehearsal,
     trust_certificates,
 )
-from services.tools.restoring.restore_command import AcceptFormerKey, Reason
 from services.tools.restoring.steps.restore_log import validate_reason
-from services.tools.running.log_commands import PolicyFile, exit_on_error
-from services.tools.running.serve.commands import DEFAULT_DATA, Data, interrupt_on_signals
+from services.tools.running.serve.children import interrupt_on_signals
 from services.tools.running.serve.data_folder import DataFolder
 from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised

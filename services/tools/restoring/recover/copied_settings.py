@@ -8,8 +8,8 @@ from pathlib import Path
 import typer
 
 from services.caretaker.backups.manifest import SETTINGS_COPY
+from services.common.installation.exits import exit_on_error
 from services.tools.restoring.recover.keys_copy import open_keys
-from services.tools.running.log_commands import exit_on_error
 
 
 def print_settings(keys: Path) -> None:

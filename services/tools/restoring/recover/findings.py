@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from services.tools.installing.new_log import CHECKPOINT_KEY, RECORD, SIGNING_SERVICES
+from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
+from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.restoring.recover.next_steps import Outcome
 from services.tools.restoring.steps.unfinished_restore import RECOVERY_MARK, unfinished_position
 from thidua.contracts.units import LogOpened

@@ -15,16 +15,16 @@ from services.caretaker.backups.manifest import (
     check_files,
     read_keys_manifest,
 )
+from services.caretaker.backups.verified_log import load_trust_policy
 from services.common.installation.founding_record import ONLY_ON_THIS_MACHINE, GenesisRecord
+from services.common.installation.home_folder import PRIVATE, RECORD
 from services.common.installation.secret_mounts import MOUNTS
 from services.tools.backing_up.encrypted_keys import open_keys_copy
-from services.tools.installing.new_log import PRIVATE, RECORD
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from services.tools.keys.files.encrypted_copy import ENCRYPTED_KEYS
 from services.tools.keys.files.key_checks import find_genesis_folder
 from services.tools.keys.files.root_key import ROOT_KEY_FILE
 from services.tools.restoring.steps.restore_files import copy_file
-from services.tools.running.log_commands import load_trust_policy
 from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError
 from thidua.language import both, concat

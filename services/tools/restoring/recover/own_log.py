@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from services.caretaker.backups.verified_log import verify_for_restore
+from services.common.installation.exits import VERIFICATION_ERRORS
 from services.common.installation.founding_record import GenesisRecord
 from services.notifications.backup import has_addresses
 from services.tools.keys.files.key_checks import check_keys
@@ -15,9 +17,8 @@ from services.tools.restoring.repair.lost_entries import (
     delete_read_models_beyond,
     restore_lost_archive,
 )
+from services.tools.restoring.steps.refilling import refill_redis
 from services.tools.restoring.steps.restore_files import NotEmptyError
-from services.tools.restoring.steps.restore_log import verify_for_restore
-from services.tools.running.log_commands import VERIFICATION_ERRORS, refill_redis
 from thidua.cli.progress import progress_bar
 from thidua.clock import from_ms
 from thidua.errors import RejectError
@@ -31,10 +32,10 @@ from thidua.tlog.policy import Policy
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from services.caretaker.backups.verified_log import LogToRestore
     from services.tools.restoring.recover.findings import Findings, RedisPart
     from services.tools.restoring.recover.keys_copy import KeysCopy
     from services.tools.restoring.repair.stores import Stores
-    from services.tools.restoring.steps.restore_log import LogToRestore
 
 
 class InstalledError(RejectError):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
+from services.common.installation.redaction import redact_secrets
 from services.notifications.smtp import single_line
-from services.tools.monitoring.doctor import redact_secrets
 from services.tools.restoring.recover.choice import (
     describe_backup,
     describe_damage,

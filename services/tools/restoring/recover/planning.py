@@ -13,9 +13,9 @@ from services.caretaker.backups.manifest import MANIFEST, SETTINGS_COPY, SUM
 from services.caretaker.backups.retention import BackupName, oldest_first
 from services.caretaker.backups.schedule.backup_folder import BackupFolder
 from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
+from services.caretaker.backups.vault_backup import read_vault_backup
 from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.backing_up.backup_trust import trust_commit_point
-from services.tools.backing_up.vault_command import read_vault_backup
 from services.tools.restoring.recover.choice import (
     NoBackupError,
     NoIntactBackupError,
@@ -39,13 +39,13 @@ from thidua.tlog.merkle import leaf_hash
 from thidua_server.service.bucket import BucketUnavailableError
 
 if TYPE_CHECKING:
+    from services.caretaker.backups.verified_log import LogToRestore
     from services.tools.backing_up.backup_trust import BackupTrust
     from services.tools.restoring.recover.choice import Choice
     from services.tools.restoring.recover.findings import Findings
     from services.tools.restoring.recover.keys_copy import KeysCopy
     from services.tools.restoring.recover.sites import BackupFolders
     from services.tools.restoring.recover.sources import Source
-    from services.tools.restoring.steps.restore_log import LogToRestore
 
 _EXAMPLE_SETTINGS: Final = Path("/deploy/.env.example")
 

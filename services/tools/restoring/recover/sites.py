@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
+from services.common.installation.home_folder import RECORD
 from services.common.installation.private_files import write_private_file
 from services.common.installation.store_address import is_bundled
 from services.reporting.engine.database import sqlite_url
-from services.tools.installing.new_log import RECORD
 from services.tools.restoring.recover.site_settings import SettingsFileError, SiteSettings
 from services.tools.restoring.repair.redis_files import check_redis_files
 from services.tools.restoring.repair.start import repair_or_stop

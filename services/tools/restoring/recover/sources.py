@@ -18,8 +18,8 @@ from services.caretaker.backups.manifest import (
 )
 from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.retention import BackupName
-from services.tools.backing_up.vault_command import FILE as VAULT_FILE
-from services.tools.installing.new_log import RECORD
+from services.caretaker.backups.vault_backup import FILE as VAULT_FILE
+from services.common.installation.home_folder import RECORD
 from thidua.clock import LOCAL
 from thidua.errors import RejectError
 from thidua.language import both

@@ -11,12 +11,11 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import make_url
 
+from services.caretaker.backups.settings import BackupSettings
 from services.common.access.mode import read_mode, store_mode
 from services.common.installation.scratch import folder_for_keys
 from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
-from services.tools.backing_up.backup_command import BackupSettings
-from services.tools.backing_up.vault_command import restore as restore_vault
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from services.tools.restoring.recover.findings import read_files, read_redis
 from services.tools.restoring.recover.next_steps import Outcome, describe_next_steps
@@ -30,10 +29,11 @@ from services.tools.restoring.recover.own_log import (
 from services.tools.restoring.recover.sites import temporary_stores
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.recover.surroundings import survey
-from services.tools.restoring.restore_command import OPENING, format_contents, run_restore
+from services.tools.restoring.steps.backup_restore import OPENING, format_contents, run_restore
 from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, chown_to_folder_owner
 from services.tools.restoring.steps.restored_access import restored_mode
 from services.tools.restoring.steps.unfinished_restore import RECOVERY_MARK, unfinished_position
+from services.tools.restoring.steps.vault_restore import restore_vault
 from thidua.atomic_files import write_whole
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, ThiduaError
@@ -42,12 +42,12 @@ from thidua.language import both, concat, join
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from services.caretaker.backups.verified_log import LogToRestore
     from services.tools.restoring.recover.findings import Findings
     from services.tools.restoring.recover.keys_copy import KeysCopy
     from services.tools.restoring.recover.plan import Plan
     from services.tools.restoring.recover.site_settings import SiteSettings
     from services.tools.restoring.recover.sites import Site
-    from services.tools.restoring.steps.restore_log import LogToRestore
 
 
 class MachineChangedError(RejectError):

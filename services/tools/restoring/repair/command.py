@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from services.caretaker.health.damage import damage_folders
+from services.common.installation.exits import exit_on_error
 from services.common.installation.reaching import reach
 from services.tools.backing_up.encrypted_keys import open_keys_copy
 from services.tools.restoring.repair.databases import check_vault
@@ -21,7 +22,6 @@ from services.tools.restoring.repair.redis_files import check_redis_files
 from services.tools.restoring.repair.start import CONFIGURATION, DATA, has_log, update_warnings
 from services.tools.restoring.repair.stores import Stores
 from services.tools.restoring.steps.restore_log import validate_reason
-from services.tools.running.log_commands import exit_on_error
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.language import both, concat

@@ -14,17 +14,13 @@ from services.caretaker.health.damage import NOTHING, Damage, NoIntactCopyError
 from services.common.access.mode import ACCESS, ACCESS_FILE, LABELS, Mode, read_mode, store_mode
 from services.common.installation.door_key_files import public_key_in
 from services.common.installation.founding_record import GenesisRecord
+from services.common.installation.home_folder import CHECKPOINT_KEY, POLICY_FILE, RECORD
 from services.common.installation.secret_mounts import (
     MOUNTS,
     ORIGIN_FILE,
     SECRETS_BY_MOUNT,
 )
-from services.tools.installing.new_log import (
-    CHECKPOINT_KEY,
-    POLICY_FILE,
-    RECORD,
-    SIGNING_SERVICES,
-)
+from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.keys.files.key_checks import find_genesis_folder
 from services.tools.restoring.repair.stores import read_or_empty
 from thidua.language import both, concat

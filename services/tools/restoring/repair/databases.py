@@ -9,17 +9,18 @@ from typing import TYPE_CHECKING, Final
 
 from services.archive import sealed_state
 from services.caretaker.backups.create import SUBSCRIPTIONS
+from services.caretaker.backups.vault_backup import read_vault_backup
 from services.caretaker.health.damage import Damage
 from services.notifications.backup import Subscriptions
 from services.notifications.store import FILE as NOTIFICATIONS_FILE
 from services.reporting.engine.database import sqlite_url
-from services.tools.backing_up.vault_command import read_vault_backup, restore
 from services.tools.restoring.repair.stores import (
     give_to_folder_owner,
     read_or_empty,
     read_scheduled,
 )
 from services.tools.restoring.steps.restore_files import restore_subscriptions
+from services.tools.restoring.steps.vault_restore import restore_vault
 from thidua.errors import ThiduaError
 from thidua.language import both
 
@@ -71,7 +72,7 @@ def check_vault(stores: Stores) -> Iterator[Damage]:
     def repair() -> None:
         set_database_aside(stores, path)
         if backup:
-            restore(backup, stores.redis_url_file, sqlite_url(path))
+            restore_vault(backup, stores.redis_url_file, sqlite_url(path))
             give_to_folder_owner(path)
 
     if _is_damaged(path, has_data=was_used):

@@ -24,7 +24,7 @@ from services.tools.restoring.repair.archive_files import (
 )
 from services.tools.restoring.repair.databases import READ_MODELS, set_database_aside
 from services.tools.restoring.repair.redis_files import REDIS_LOSS
-from services.tools.running.log_commands import restore_log
+from services.tools.restoring.steps.refilling import restore_archived_log
 from thidua.language import both
 
 if TYPE_CHECKING:
@@ -55,7 +55,7 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
 
     def repair() -> None:
         if tail < sealed:
-            restore_log(stores.archive.folder, reason, stores.redis_url, home=stores.home)
+            restore_archived_log(stores.archive.folder, reason, stores.redis_url, stores.home)
         else:
             marker: Any = Restore(tail, reason).marker()
             stores.ask_redis(lambda log: log.client.hset(log.names.meta, mapping=marker))

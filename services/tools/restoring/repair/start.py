@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Final
 
 from services.caretaker.backups.destination import WrongFolderError, require_folder
 from services.caretaker.health.damage import DAMAGED, WARNINGS_FILE, DamagedDataError
+from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError
-from services.tools.installing.new_log import RECORD
 from services.tools.restoring.repair import archive_files, configuration, databases
 from services.tools.restoring.repair.inessential import check_usage_records, find_warnings
 from services.tools.restoring.repair.log_keys import check_log_keys

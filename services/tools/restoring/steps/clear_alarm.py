@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.archive.gatekeeper import compare_log_with_archive
-from services.tools.restoring.steps.restore_log import final_checkpoint
+from services.caretaker.backups.verified_log import final_checkpoint
 from thidua.audit.authentic import Authenticity
 from thidua.errors import StopError, ThiduaError
 from thidua.language import both, message_of

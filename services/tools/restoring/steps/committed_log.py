@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from pathlib import Path
 
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
     from thidua_server.redis_log.redis_log import RedisLog
 
 

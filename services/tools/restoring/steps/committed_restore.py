@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.caretaker.backups.redis_state import RedisSnapshot
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
     from thidua.tlog.notes import NoteSigner
     from thidua_server.service.bucket import BucketAddress
     from thidua_server.service.commit_point import CommitPoint

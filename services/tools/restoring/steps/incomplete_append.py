@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from services.archive.store import PUBLIC
 from services.caretaker.backups.redis_state import PendingEvent
-from services.tools.restoring.steps.restore_log import NotRestoredError, verify_for_restore
+from services.caretaker.backups.verified_log import NotRestoredError, verify_for_restore
 from thidua.atomic_files import write_whole
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.log import read_entry
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from services.caretaker.backups.redis_state import RedisSnapshot
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
 
 
 def undo_incomplete_append(

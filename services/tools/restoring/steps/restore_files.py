@@ -23,6 +23,7 @@ from services.caretaker.backups.create import SUBSCRIPTIONS
 from services.caretaker.backups.evidence_copy import EVIDENCE
 from services.caretaker.backups.manifest import InvalidBackupError
 from services.common.installation.door_key_files import FORMER_KEYS
+from services.common.installation.home_folder import PRIVATE, RECORD
 from services.common.installation.retired_secrets import RETIRED_FILE
 from services.notifications.backup import has_addresses, import_subscriptions
 from services.reporting.engine.database import all_generations, read_transaction
@@ -30,7 +31,6 @@ from services.reporting.engine.database import generations as generations_table
 from services.reporting.projector.fingerprint import compute_fingerprints
 from services.reporting.projector.rebuild import rebuild
 from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
-from services.tools.installing.new_log import PRIVATE, RECORD
 from services.tools.keys.files.key_checks import find_genesis_folder
 from thidua.atomic_files import replacing, sync_folders
 from thidua.errors import RejectError
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.tools.restoring.steps.restore_log import LogToRestore
+    from services.caretaker.backups.verified_log import LogToRestore
     from thidua_server.redis_log.redis_log import RedisLog
 
 

@@ -4,15 +4,26 @@ from __future__ import annotations
 
 import asyncio
 import shutil
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import MetaData
+
+from services.caretaker.backups.destination import DISCARDED
+from services.caretaker.backups.settings import BackupSettings
+from services.common.installation.home_folder import POLICY_FILE, RECORD
+from services.common.installation.retired_secrets import RETIRED_FILE
+from thidua.clock import WallClock
+from thidua.errors import RejectError
+from thidua.language import both, concat
+from thidua.tlog.log_keys import LOG_KEYS
+from thidua_server.redis_log.redis_log import RedisLog
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterable
     from pathlib import Path
 
-    from services.tools.backing_up.backup_command import BackupSettings
+    from services.caretaker.backups.settings import BackupSettings
     from thidua_server.redis_log.redis_log import RedisLog
 
 _PAGE: Final = 1000
@@ -54,3 +65,34 @@ def _delete_stored_data(
                 shutil.rmtree(path)
             elif path not in kept:
                 path.unlink()
+
+
+KEYS: Final = "keys"
+
+
+class StillRunningError(RejectError):
+    """Service processes are still connected and would write to the data being deleted."""
+
+    remedy = concat(
+        both(
+            "Với thidua serve: dừng bằng Ctrl-C hoặc trình quản lý dịch vụ, rồi chạy lại lệnh này.",
+            "With thidua serve: stop it with Ctrl-C or its service manager, then repeat this command.",
+        ),
+        "\n",
+        both("Với Compose", "with Compose"),
+        ": make down && deploy/admin discard",
+    )
+
+    def __init__(self, names: str) -> None:
+        super().__init__(concat(both("hãy dừng các tiến trình", "stop these first"), f": {names}"))
+
+
+def move_keys_aside(home: Path) -> Path:
+    """Move the keys and then the log's initialisation record to ``discarded/``, so that a new log gets new keys."""
+    now = WallClock().now().strftime("%Y%m%dT%H%M%SZ")
+    discarded_folder = home / DISCARDED / now
+    discarded_folder.mkdir(mode=0o700, parents=True)
+    for name in (KEYS, LOG_KEYS, RETIRED_FILE, RECORD, POLICY_FILE):
+        if (home / name).exists():
+            (home / name).rename(discarded_folder / name)
+    return discarded_folder

@@ -7,8 +7,9 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from services.archive.store import PUBLIC
+from services.caretaker.backups.verified_log import NotRestoredError
 from services.common.installation.suggestions import with_commands
-from services.tools.restoring.steps.restore_log import NotRestoredError, running_services
+from services.tools.restoring.steps.restore_log import running_services
 from services.tools.restoring.steps.stored_data import (
     delete_archive_and_read_models,
     delete_files_and_read_models,
@@ -24,8 +25,8 @@ from thidua.tlog.tiles import CHECKPOINT, read_inside
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from services.caretaker.backups.settings import BackupSettings
     from services.common.installation.suggestions import Installation
-    from services.tools.backing_up.backup_command import BackupSettings
     from thidua_server.redis_log.redis_log import RedisLog
 
 MARK: Final = "unfinished-restore.json"

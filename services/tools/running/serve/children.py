@@ -15,6 +15,7 @@ import subprocess
 import time
 from contextlib import contextmanager, suppress
 from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.running.runtime.forking import FORK_SERVER, ForkedProcess
@@ -24,6 +25,7 @@ from thidua.language import both
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
     from pathlib import Path
+
 
 KILL_SECONDS: Final = 60.0
 _WRITE_PID_AND_RUN: Final = ("/bin/sh", "-c", 'echo $$ >"$0" && exec "$@"')
@@ -99,3 +101,18 @@ def kill_pid_file_holder(pid_file: Path) -> None:
             else:
                 pid_file.unlink()
                 return
+
+
+def interrupt_on_signals() -> None:
+    """Raise ``KeyboardInterrupt`` on the first stop signal. Ignore later ones, so that the shutdown can finish."""
+    numbers = [signal.SIGINT, signal.SIGTERM]
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it on purpose
+        numbers.append(signal.SIGHUP)
+
+    def interrupt(*_: object) -> None:
+        for number in numbers:
+            signal.signal(number, signal.SIG_IGN)
+        raise KeyboardInterrupt
+
+    for number in numbers:
+        signal.signal(number, interrupt)

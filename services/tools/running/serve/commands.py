@@ -10,7 +10,6 @@ import ssl
 import subprocess
 import sys
 from contextlib import ExitStack, contextmanager, suppress
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
 import httpx
@@ -19,16 +18,17 @@ import typer
 from services.caretaker.health.assessment import HealthSnapshot, setting_problems
 from services.caretaker.health.damage import DamagedDataError
 from services.caretaker.health.entry_points import SITE_NAME
+from services.caretaker.health.polling import parse_metrics
 from services.common.access.mode import ACCESS, LABELS, Mode
 from services.common.access.settings import configured_mode
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.partition import PARTITION, require_default_partition
 from services.common.installation.suggestions import FOLDER, Installation
 from services.tools.installing.policy_file import prepare_paper_record
-from services.tools.installing.setup.commands import setup_link_lines
 from services.tools.installing.setup.form import ask_in_browser
 from services.tools.installing.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
-from services.tools.monitoring.status import parse_metrics
+from services.tools.installing.setup.invitations import setup_link_lines
+from services.tools.options import DEFAULT_DATA, Data
 from services.tools.restoring.repair.lost_entries import check_log_length
 from services.tools.restoring.repair.redis_files import check_redis_files
 from services.tools.restoring.repair.start import check_files, repair_or_stop
@@ -38,7 +38,7 @@ from services.tools.running.runtime.forking import FORK_SERVER
 from services.tools.running.runtime.processes import NOTIFICATIONS
 from services.tools.running.runtime.proxy import serve_proxy
 from services.tools.running.serve.access import choose_mode, settle_mode
-from services.tools.running.serve.children import kill_orphans
+from services.tools.running.serve.children import interrupt_on_signals, kill_orphans
 from services.tools.running.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.running.serve.deployment import deployment
 from services.tools.running.serve.genesis import ensure_log
@@ -74,10 +74,6 @@ if TYPE_CHECKING:
     from thidua.client.invitation_link import InvitationLink
 
 CARETAKER: Final = "caretaker"
-DEFAULT_DATA: Final = Path("thidua-data")
-Data = Annotated[
-    Path, typer.Option(help=both("Thư mục dữ liệu.", "The data folder."), envvar="THIDUA_DATA")
-]
 # Usage messages take the program's name from sys.argv, where it would be "-c".
 _MAIN: Final = "import sys; sys.argv[0] = 'thidua'; from thidua.cli.app import main; main()"
 _THIDUA: Final = (sys.executable, "-P", "-c", _MAIN)
@@ -392,21 +388,6 @@ def _run_thidua_command(command: list[str], environment: Mapping[str, str]) -> i
 
 def _process_urls(system: System) -> dict[str, str]:
     return {name: system.url(name) for name in system.ports}
-
-
-def interrupt_on_signals() -> None:
-    """Raise ``KeyboardInterrupt`` on the first stop signal. Ignore later ones, so that the shutdown can finish."""
-    numbers = [signal.SIGINT, signal.SIGTERM]
-    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup ignores it on purpose
-        numbers.append(signal.SIGHUP)
-
-    def interrupt(*_: object) -> None:
-        for number in numbers:
-            signal.signal(number, signal.SIG_IGN)
-        raise KeyboardInterrupt
-
-    for number in numbers:
-        signal.signal(number, interrupt)
 
 
 def _print_status(message: str) -> None:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from services.tools.installing.new_log import RECORD
+from services.common.installation.home_folder import RECORD
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from thidua.errors import RetryError, ThiduaError
 from thidua.language import both, concat

@@ -10,8 +10,8 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
+from services.caretaker.backups.vault_backup import FILE, read_vault_backup
 from services.common.vault import Vault, VaultInUseError
-from services.tools.backing_up.vault_command import FILE, read_vault_backup
 from services.tools.running.vault_commands import app
 from tests.audit.persons import NAMES, REFS, commitment, erased, row
 from tests.reporting.entries import AUTHORITY, MINISTRY, Entries

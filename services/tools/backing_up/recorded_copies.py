@@ -1,0 +1,133 @@
+"""The record of a copy that the operator has made."""
+
+from __future__ import annotations
+
+import os
+from contextlib import suppress
+from pathlib import Path
+
+from services.caretaker.backups.atomic_folder import set_mode
+from services.caretaker.backups.destination import (
+    log_identifier,
+    require_folder,
+)
+from services.caretaker.backups.history import LogEnd
+from services.caretaker.backups.manifest import (
+    InvalidBackupError,
+    check_files,
+    read_keys_manifest,
+    read_manifest,
+)
+from services.caretaker.backups.schedule.backup_settings import BackupScheduleSettings
+from services.caretaker.backups.schedule.backup_state import (
+    COPIES_FILE,
+    BackupCopy,
+    Copies,
+    KeysCopy,
+    read_record,
+    write_record,
+)
+from services.common.installation.home_folder import RECORD
+from services.common.installation.key_digests import (
+    commit_point_file,
+    key_digests,
+    list_secret_names,
+    refresh_key_digests,
+    secret_digests,
+    split_digests,
+)
+from services.common.installation.secret_mounts import COMMIT_POINT_FILE
+from services.common.installation.suggestions import (
+    Installation,
+    Suggestion,
+    with_commands,
+)
+from services.tools.keys.files.root_key import warn_if_copy_lacks_root_key
+from thidua.clock import WallClock, parse_instant
+from thidua.errors import RejectError
+from thidua.language import both, concat
+
+
+class CopyRejectedError(RejectError):
+    """A folder is not a current copy of this log's backup or keys."""
+
+    remedy = both("Chưa ghi nhận gì.", "Nothing was recorded.")
+
+    def __init__(self, folder: Path, reason: str) -> None:
+        super().__init__(concat(f"{folder}: ", reason))
+
+
+def record_copy(plain: Path, home: Path, place: str, *, shown_as: Path) -> Copies:
+    """Check a backup or a plain copy of the keys, record its *place*, and return all that is recorded."""
+    path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
+    require_folder(home, path.parent)
+    identifier = log_identifier(home) or ""
+    copies = read_record(Copies, path, identifier) or Copies(log=identifier)
+    copy = _check_copy(plain, home, identifier, place, shown_as=shown_as)
+    if isinstance(copy, KeysCopy):
+        copies = copies.model_copy(update={"keys": copy})
+    elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
+        copies = copies.model_copy(update={"backup": copy})
+    write_record(path, copies)
+    # The caretaker runs as another user than the operator's container.
+    set_mode(path, 0o644)
+    refresh_key_digests(home)
+    return copies
+
+
+def _check_copy(
+    folder: Path, home: Path, identifier: str, place: str, *, shown_as: Path
+) -> BackupCopy | KeysCopy:
+    """Check that *folder* is an intact backup of this log, or an intact copy of all its keys and secrets."""
+    backup = None
+    with suppress(InvalidBackupError):
+        backup = read_manifest(folder)
+    files = (backup or read_keys_manifest(folder)).files
+    check_files(folder, files)
+    same_content = (Path(file.path) for file in files if file.sha256 == identifier)
+    if (record := next((path for path in same_content if path.name == RECORD), None)) is None:
+        raise CopyRejectedError(
+            shown_as, both(f"không có {RECORD} của sổ này", f"does not contain this log's {RECORD}")
+        )
+    if backup is not None:
+        return BackupCopy(
+            made=parse_instant(backup.made), place=place, end=LogEnd.of_backup(backup)
+        )
+    digests = frozenset(
+        file.sha256 for file in files if file.path.endswith((".pem", COMMIT_POINT_FILE))
+    )
+    current, secrets = split_digests(key_digests(home))
+    url_file = commit_point_file(record.parent)
+    urls = (
+        file.sha256
+        for file in files
+        # With Compose, the file exists but is empty while there is no commit point.
+        if Path(file.path) == url_file and (folder / url_file).read_bytes().strip()
+    )
+    copy = KeysCopy(
+        digests=digests,
+        place=place,
+        commit_point=next(urls, None),
+        secrets=secret_digests(home, folder / record.parent.parent),
+    )
+    if not current <= digests:
+        fault = both("thiếu khóa đang dùng", "lacks a current key")
+    elif copy.names_former_commit_point(current):
+        fault = both(
+            "còn địa chỉ của điểm chốt đã thôi dùng", "has the URL of a former commit point"
+        )
+    elif outdated := secrets - copy.secrets:
+        fault = concat(
+            both("chưa có nội dung hiện tại của", "lacks the current"),
+            f" {list_secret_names(outdated)}",
+        )
+    else:
+        warn_if_copy_lacks_root_key(file.path for file in files)
+        return copy
+    again = Installation.from_environment(os.environ).command(Suggestion.COPY_KEYS)  # noqa: TID251 - describes this process
+    raise CopyRejectedError(
+        shown_as,
+        with_commands(
+            concat(fault, "; ", both("hãy sao lại khóa", "copy the keys again"), ":"), again
+        ),
+    )

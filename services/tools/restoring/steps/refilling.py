@@ -1,0 +1,135 @@
+"""Filling an empty Redis from the archive or the commit point."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from collections import deque
+from contextlib import redirect_stdout
+from pathlib import Path
+from typing import Any
+
+from services.caretaker.backups.verified_log import (
+    LogToRestore,
+    load_trust_policy,
+    verify_for_restore,
+)
+from services.common.installation.exits import exit_on_error
+from services.tools.keys.files.root_key import open_root_key
+from services.tools.log_access import print_result, run_with_log
+from services.tools.restoring.steps.committed_log import (
+    configured_commit_point,
+    fill_redis,
+    read_committed_entries,
+)
+from services.tools.restoring.steps.restore_log import inspect_redis, restore, validate_reason
+from thidua.cli.terminal import echo
+from thidua.clock import WallClock
+from thidua.language import both
+from thidua.signing import SigningKey
+from thidua_server.redis_log.redis_log import RedisLog
+from thidua_server.service.commit_point import CommitPoint
+
+
+def refill_redis(
+    restoration: LogToRestore,
+    archive: Path,
+    reason: str,
+    root_key: SigningKey | None,
+    home: Path,
+    redis_url: str | None,
+) -> tuple[dict[str, Any], bool]:
+    """Write the entries that Redis lacks. Return the result, and whether the log's commit point supplied its end."""
+    result: dict[str, Any] = {
+        "origin": restoration.origin,
+        "sealed": restoration.archived_entry_count,
+    }
+    with configured_commit_point(restoration.origin) as commit_point:
+        if commit_point is None:
+            result |= _restore_from_archive(restoration, reason, root_key, home, redis_url)
+        else:
+            result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
+    return result, commit_point is not None
+
+
+def _restore_from_archive(
+    restoration: LogToRestore,
+    reason: str,
+    key: SigningKey | None,
+    home: Path,
+    redis_url: str | None,
+) -> dict[str, Any]:
+    restoration.add_missing_derived_events(home / "keys")
+    now_ms = WallClock().now_ms()
+    restoration.add_restore_event(reason, key, now_ms)
+
+    async def restore_and_report(log: RedisLog) -> dict[str, Any]:
+        found = await inspect_redis(log, restoration)
+        written = 0
+        if found.ends < restoration.archived_entry_count:
+            written = await restore(log, restoration, found, now_ms)
+        return {
+            "found": found.ends,
+            "written": written,
+            "position": max(found.ends, restoration.kept.position) if written else found.ends,
+            "announced": key is not None and written > 0,
+            "unjudged": found.unjudged,
+        }
+
+    return asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))
+
+
+def _restore_from_commit_point(
+    restoration: LogToRestore, commit_point: CommitPoint, archive: Path, redis_url: str | None
+) -> dict[str, Any]:
+    deque(read_committed_entries(commit_point, restoration, restoration.entries(0)), maxlen=0)
+
+    async def restore_and_report(log: RedisLog) -> dict[str, Any]:
+        found = await log.tail()
+        position = await fill_redis(log, commit_point, restoration.kept.position, archive)
+        # The inboxes are kept, so no event is left unjudged.
+        return {
+            "found": found,
+            "written": position - found,
+            "position": position,
+            "announced": False,
+            "unjudged": 0,
+        }
+
+    with redirect_stdout(sys.stderr):
+        return asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))
+
+
+def restore_archived_log(
+    archive: Path,
+    reason: str,
+    redis_url: str | None,
+    home: Path,
+    *,
+    policy: Path | None = None,
+    root_key: Path | None = None,
+) -> None:
+    """Verify *archive*, write the entries that Redis lacks, and print the result. Exit with a message if that fails."""
+    with exit_on_error():
+        reason = validate_reason(reason)
+        restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
+        with open_root_key(home, root_key) as path:
+            key = restoration.load_root_key(path)
+        result, has_commit_point = refill_redis(restoration, archive, reason, key, home, redis_url)
+    print_result(
+        result,
+        both(
+            f"Đã ghi lại {result['written']} mục; sổ đến vị trí {result['position']}. Sự kiện chưa được xét: {result['unjudged']}.",
+            f"Restored {result['written']} entries; the log ends at position {result['position']}. Events left unjudged: {result['unjudged']}.",
+        ),
+    )
+    if not result["written"]:
+        echo(both("Sổ đã đủ, không ghi gì.", "The log is complete, nothing was written."), err=True)
+    elif not has_commit_point and not result["announced"]:
+        echo(
+            both(
+                "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo.",
+                "The authority must now publish log-restored from its desk; until then every page shows a warning.",
+            ),
+            err=True,
+        )
