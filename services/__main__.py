@@ -87,7 +87,7 @@ def run(
         module, _, factory = FACTORIES[name].partition(":")
         asgi = create_without_invalid_features(getattr(import_module(module), factory), os.environ)
     except SettingsError as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
+        echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(2) from None
     config = uvicorn.Config(
         asgi,
@@ -176,7 +176,7 @@ def provision(
         secrets = SecretsFolder(folder, owned, *stores, replicated)
         access = secrets.settle_access_mode(parse_mode(os.environ.get(ACCESS))) if mounts else None
     except (RejectError, SettingsError) as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
+        echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(1) from None
     if access and access.reason:
         echo(access.notice(OPEN_UNDER_COMPOSE), err=True)

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from services.archive.auto_trim import AutoTrimmer
     from services.archive.store import Archive
     from thidua.log import EventLog
-    from thidua_server.service.stream_reader import RawEntry
+    from thidua_server.service.in_order import RawEntry
 
 log = structlog.get_logger(__name__)
 

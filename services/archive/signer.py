@@ -70,12 +70,12 @@ def countersign_archive(public: Path, signer: NoteSigner, log_keys: Sequence[Not
 
     for folder in (KEPT, PRINTS):
         notes = KeptNotes(public, folder)
-        for first in sorted(notes._list_pack_start_positions()):
+        for first in sorted(notes.list_pack_start_positions()):
             signed = {at: _countersign(raw, signer) for at, raw in notes.packed(first).items()}
             write(public / notes.pack_path(first), write_pack(signed))
         for position in notes.alone():
-            write(public / notes._note_path(position), _countersign(notes.read(position), signer))
-    write(public / LOG_KEY, write_log_key(signer._each[0].public))
+            write(public / notes.note_path(position), _countersign(notes.read(position), signer))
+    write(public / LOG_KEY, write_log_key(signer.each[0].public))
     write(public / LOG_KEYS, write_log_keys(log_keys))
     sync_folders(folders)
     write(public / CHECKPOINT, _countersign(newest, signer))
@@ -84,5 +84,5 @@ def countersign_archive(public: Path, signer: NoteSigner, log_keys: Sequence[Not
 
 def _countersign(note: bytes, signer: NoteSigner) -> bytes:
     text, _ = read_note(note)
-    lines = (one.line(text) for one in signer._each if not names_key(note, one.public))
+    lines = (one.line(text) for one in signer.each if not names_key(note, one.public))
     return note + "".join(lines).encode()

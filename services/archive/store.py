@@ -321,14 +321,14 @@ class Archive(SealedLog):
         root = writer.write()
         self._publish_log_key()
         checkpoint = unsigned(self.signer.name, writer.size, root)
-        raw = self.signer._note(checkpoint.text).encode()
+        raw = self.signer.as_note(checkpoint.text).encode()
         write_whole(self.public / kept_path(writer.size), raw)
         write_whole(self.public / CHECKPOINT, raw)
         self._status = ArchiveHead(writer.size, root)
 
     def _publish_log_key(self) -> None:
         """Store the checkpoint key in the archive, so that an auditor needs only its fingerprint."""
-        keys = [signer.public for signer in self.signer._each]
+        keys = [signer.public for signer in self.signer.each]
         if not (self.public / LOG_KEY).exists():
             write_whole(self.public / LOG_KEY, write_log_key(keys[0]))
         if self.signer.former and not (self.public / LOG_KEYS).exists():

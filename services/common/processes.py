@@ -48,10 +48,10 @@ def import_services() -> None:
     collect_seldom()
     for target in (*_IMPORTED_ON_DEMAND, *FACTORIES.values()):
         import_module(target.partition(":")[0])
-    from thidua.contracts.envelope import _validator_for_type  # noqa: PLC0415 - slow to import
+    from thidua.contracts.envelope import validator_for_type  # noqa: PLC0415 - slow to import
     from thidua.contracts.registry import CONTRACTS  # noqa: PLC0415 - as above
 
     for contract in CONTRACTS.values():
-        _validator_for_type(contract.data)
+        validator_for_type(contract.data)
     # The collector writes to the objects that it visits, which would copy their pages into each fork.
     collect_seldom()

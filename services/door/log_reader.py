@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from thidua.signing import SigningKey
     from thidua_server.redis_log.entry_index import EntryIndex
     from thidua_server.redis_log.redis_log import RedisLog
-    from thidua_server.service.stream_reader import RawEntry
+    from thidua_server.service.in_order import RawEntry
 
 PAGE: Final = 1000
 FOLLOWERS: Final = (*SERVICES, "projector", "archive")

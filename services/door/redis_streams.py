@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from services.door.door import Door
     from services.door.traces import ArrivingEvents
     from thidua.log import Names
-    from thidua_server.service.stream_reader import RawEntry
+    from thidua_server.service.in_order import RawEntry
 
 log = structlog.get_logger(__name__)
 

@@ -15,7 +15,7 @@ from services.door.admission import UnverifiedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing.jws import MAX_TOKEN_BYTES
-from thidua_server.service.stream_reader import TRACEPARENT
+from thidua_server.service.in_order import TRACEPARENT
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -20,8 +20,8 @@ from services.notifications.intake import Intake
 from thidua.client.feed import FeedEvent, of_type
 from thidua.contracts.units import TextWithheld
 from thidua_server.service.background import BackgroundTask
+from thidua_server.service.in_order import POLL_MS
 from thidua_server.service.logs import correlated
-from thidua_server.service.stream_reader import POLL_MS
 
 log = structlog.get_logger(__name__)
 

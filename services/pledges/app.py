@@ -11,9 +11,13 @@ from faststream.redis import RedisBroker, StreamSub
 
 from services.pledges.domain.judge import JUDGE
 from thidua.log import EventLog, Names
-from thidua_server.service.app import ServiceSettings
+from thidua_server.service.app import (
+    DecidingService,
+    ServiceSettings,
+    new_decision_loop,
+    service_app,
+)
 from thidua_server.service.committing_log import open_log
-from thidua_server.service.deciding_service import DecidingService
 from thidua_server.service.decoders import InboxBatch, decode_inbox, decode_last_position
 from thidua_server.service.in_order import BATCHES_WITHOUT_GROUP, OrderedRouter
 from thidua_server.service.stream_reader import new_broker, new_client
@@ -24,7 +28,7 @@ def add_subscribers(
 ) -> DecidingService:
     """Register the subscribers on *broker*. They write the decisions of ``JUDGE`` to *event_log*."""
     streams = Names(settings.partition)
-    service = DecidingService(JUDGE, event_log, settings)
+    service = DecidingService(new_decision_loop(JUDGE, event_log, settings))
     # There is no consumer group. Each router's middleware resumes after its reader's position, repeats a batch
     # after a transient error such as a lost connection, and halts the subscriber after any other.
     inbox = OrderedRouter(service.inbox_reader)
@@ -58,4 +62,4 @@ def create_app(settings: ServiceSettings | None = None) -> AsgiFastStream:
     url = settings.redis_url.get_secret_value()
     broker = new_broker(url, "pledges")
     service = add_subscribers(broker, open_log(new_client(url), settings), settings)
-    return service.create_app(broker)
+    return service_app(broker, service)

@@ -127,7 +127,7 @@ class LogConsumerProcess:
             await part.prepare_to_consume()
         await position_reporter.report()
         for part in self.parts:
-            position_reporter._wake_with(part.follower)
+            position_reporter.wake_with(part.follower)
             part.follower.rewind()
         await self.side.broker.start()
         tasks = self.metrics.tasks

@@ -27,7 +27,7 @@ class ThiduaError(Exception):
     def _advice(self) -> str:
         return self.remedy
 
-    def _printed_advice(self) -> str:
+    def printed_advice(self) -> str:
         """Return :meth:`diagnostics` with its wording in each language, unless a subclass has replaced it."""
         advice, kept = self.diagnostics(), self._advice()
         return kept if kept == advice else advice

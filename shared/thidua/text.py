@@ -54,12 +54,12 @@ def first_not_nfc(document: object, raw: bytes | None = None) -> str | None:
     return _find_non_nfc_string(document, "")
 
 
-def _composed(value: Any) -> Any:
+def composed(value: Any) -> Any:
     """Return parsed JSON with every string in NFC. Keys are kept, because composing them could merge two."""
     if isinstance(value, dict):
-        return {name: _composed(item) for name, item in value.items()}
+        return {name: composed(item) for name, item in value.items()}
     if isinstance(value, list):
-        return [_composed(item) for item in value]
+        return [composed(item) for item in value]
     return unicodedata.normalize("NFC", value) if isinstance(value, str) else value
 
 

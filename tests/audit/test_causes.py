@@ -49,7 +49,7 @@ def verdict(tmp_path):
         def find(operator):
             python, javascript = verify_with_both(operator)["with receipts"]
             assert not Reports(python, javascript).disagreements(), (python, javascript)
-            first = in_language(operator.audit(tmp_path, operator.kept)._summary, Language.EN)
+            first = in_language(operator.audit(tmp_path, operator.kept).summary, Language.EN)
             return python.exit_code, first, (javascript.document["summary"] or {}).get("en")
 
         yield find

@@ -17,7 +17,7 @@ FOLDER = Path(__file__).parents[2] / "services"
 
 
 def _topic(kind):
-    module = Path(inspect.getsourcefile(kind._about)).stem
+    module = Path(inspect.getsourcefile(kind.describe_type)).stem
     return "Withdrawals" if issubclass(kind, Withdrawal) else module.replace("_", " ").capitalize()
 
 

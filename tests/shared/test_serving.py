@@ -13,7 +13,7 @@ from thidua.deciding.batch import Signer
 from thidua.log import Admission, Admitted, Names
 from thidua.signing import Algorithm, SigningKey
 from thidua_server.redis_log.redis_log import RedisLog
-from thidua_server.service.app import StreamHandlers
+from thidua_server.service.app import DecidingService
 from thidua_server.service.decoders import InboxBatch
 from thidua_server.service.loop import DecisionLoop
 from thidua_server.service.stream_reader import new_client
@@ -36,7 +36,7 @@ async def test_after_a_lost_reply_a_service_finds_out_that_its_append_was_writte
     log = LosingReplies(opened_for="memory-1")
     signer = Signer("units", ORIGIN, SigningKey.generate(Algorithm.EDDSA))
     judging = DecisionLoop(JUDGE, log, signer, sandbox=True)
-    deciding = StreamHandlers(judging)
+    deciding = DecidingService(judging)
     await deciding.start()
     stale = Admission("units", "BVHTTDL/BGPB/2020", "wake", b"BVHTTDL/BGPB/2020", 0)
     admitted = await log.admit([stale], sandbox=True)

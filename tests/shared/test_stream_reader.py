@@ -17,12 +17,13 @@ from tests.support.waiting import until
 from thidua.errors import GateClosedError, LogShrunkError
 from thidua_server.service import stream_reader
 from thidua_server.service.embedded_redis import LOOPBACK
-from thidua_server.service.stream_reader import SEVERAL, Follower, new_broker, new_client
+from thidua_server.service.in_order import SEVERAL
+from thidua_server.service.stream_reader import Follower, new_broker, new_client
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
-    from thidua_server.service.stream_reader import RawEntry
+    from thidua_server.service.in_order import RawEntry
 
 STREAM = "{p0}:log"
 
@@ -216,6 +217,6 @@ async def test_a_halted_follower_stays_up_reads_nothing_and_reports_why(
 async def test_a_batch_wakes_the_tasks_that_wait_for_it(redis_url: str) -> None:
     wake_up = asyncio.Event()
     async with following(redis_url, Taker()) as follower:
-        follower._wake_ups.append(wake_up)
+        follower.wake_ups.append(wake_up)
         await add(redis_url, 1)
         await until(wake_up.is_set, "the task is woken")

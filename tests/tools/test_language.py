@@ -100,7 +100,7 @@ def test_a_missing_file_is_explained_in_vietnamese_only_if_that_is_chosen(read, 
 
 @pytest.mark.parametrize("language", [None, *Language])
 def test_an_invalid_event_points_to_the_examples_if_a_language_is_chosen(language):
-    advice = in_language(FormFaultsError([])._printed_advice(), language)
+    advice = in_language(FormFaultsError([]).printed_advice(), language)
     assert ("/tro-giup/su-kien" in advice) == (language is not None)
 
 

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from tests.units import year_2020 as year
 from thidua.contracts.registry import service_of
-from thidua.contracts.remedies import REMEDIES, _withdrawing_service, identifying_fields
+from thidua.contracts.remedies import REMEDIES, identifying_fields, withdrawing_service
 from thidua.contracts.units import JudgeActivated
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
@@ -88,7 +88,7 @@ def _withdrawal_type(kind: type[EventData]) -> type[Withdrawal]:
         withdrawal
         for withdrawal in Withdrawal.__subclasses__()
         if (service_of(withdrawal.TYPE), withdrawal.SCOPE)
-        == (_withdrawing_service(kind), kind.SCOPE)
+        == (withdrawing_service(kind), kind.SCOPE)
     )
 
 

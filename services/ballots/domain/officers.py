@@ -230,7 +230,7 @@ def _with_days_of_votes(frame: Frame, cycles: Iterable[Cycle]) -> Frame:
         votes = days[office, step.unit]
         day = votes.pop(0) if votes and step.status == "elected" else None
         steps.append((office, replace(step, day=day or step.day)))
-    return frame._with_only(steps)
+    return frame.with_only(steps)
 
 
 def _days_of_winners(ballot: Ballot, steps: Steps) -> Iterator[tuple[str, date | None]]:
@@ -360,7 +360,7 @@ def _check_promotion_undoable(
                 continue
             if office == "deputy" and term.naming in undone:
                 is_appointed = any(
-                    step.by == term.end.by and step._is_naming for _, step in frame.appointments
+                    step.by == term.end.by and step.is_naming for _, step in frame.appointments
                 )
                 kind = b.OfficerCarriedOver if is_appointed else b.OfficerRecognised
                 return dependent_event_refusal(kind)

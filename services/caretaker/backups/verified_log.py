@@ -199,21 +199,21 @@ class LogToRestore:
         """
         while (derived := self.rejudging.missing()) is not None:
             path = keys / f"{derived.service}.pem"
-            if (kid := self._find_kid(derived.service, path)) is None:
+            if (kid := self.find_kid(derived.service, path)) is None:
                 raise NotRestoredError(
                     f"sổ ngắt giữa chừng, cần khóa {path.name}; nếu đã mất khóa, hãy khôi phục một bản sao lưu",
                     f"the archive ends within an append; the key {path} is needed to complete it; if it is lost, restore a backup",
                 )
-            self.add(_sign_derived_entry(self.rejudging._missing(kid) or derived, path, kid))
+            self.add(_sign_derived_entry(self.rejudging.find_missing(kid) or derived, path, kid))
 
     def can_complete_append(self, keys: Path) -> bool:
         """Return whether no derived event is missing, or the folder *keys* has a registered key that can sign it."""
         derived = self.rejudging.missing()
         if derived is None:
             return True
-        return self._find_kid(derived.service, keys / f"{derived.service}.pem") is not None
+        return self.find_kid(derived.service, keys / f"{derived.service}.pem") is not None
 
-    def _find_kid(self, service: str, path: Path) -> str | None:
+    def find_kid(self, service: str, path: Path) -> str | None:
         spki = public_key_in(path)
         return spki and find_service_kid(self.registered_keys(), service, spki)
 

@@ -29,7 +29,7 @@ def exit_on_error() -> Iterator[None]:
     try:
         yield
     except (*VERIFICATION_ERRORS, CommitPointError) as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
+        echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(EXIT_FAILS) from None
     except (RedisError, TimeoutError) as error:
         echo(describe_store_error("Redis", error), err=True)
@@ -39,6 +39,6 @@ def exit_on_error() -> Iterator[None]:
         raise typer.Exit(Exit.FAILED) from None
     except (ThiduaError, OSError) as error:
         fault = MachineFaultError(error) if isinstance(error, OSError) else error
-        echo(concat(fault, "\n", fault._printed_advice()), err=True)
+        echo(concat(fault, "\n", fault.printed_advice()), err=True)
         is_temporary = isinstance(error, RetryError)
         raise typer.Exit(Exit.UNAVAILABLE if is_temporary else Exit.FAILED) from None

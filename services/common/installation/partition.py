@@ -14,7 +14,7 @@ from pydantic_settings import BaseSettings
 from thidua.errors import SettingsError
 from thidua.language import both
 from thidua.log.names import Names
-from thidua_server.service.settings import Settings, _FileSettingsSource
+from thidua_server.service.settings import FileSettingsSource, Settings
 
 PARTITION: Final = "THIDUA_PARTITION"
 
@@ -28,7 +28,7 @@ class _PartitionSetting(BaseSettings):
 
 def configured_names() -> Names:
     """Return the Redis keys of the partition that the environment names."""
-    from_file = _FileSettingsSource(_PartitionSetting)()
+    from_file = FileSettingsSource(_PartitionSetting)()
     return Names(_PartitionSetting(**from_file).partition)
 
 

@@ -231,8 +231,8 @@ def _changed_fields(reader: PdfFileReader, revision: int) -> set[str] | None:
 
 
 def _is_pdf_object_referenced(revision: Any, reference: Reference) -> bool:
-    revision._load_reverse_xref_cache()
-    return bool(revision._get_usages_of_ref(reference))
+    revision._load_reverse_xref_cache()  # noqa: SLF001 - pyHanko has no public way
+    return bool(revision._get_usages_of_ref(reference))  # noqa: SLF001 - pyHanko has no public way
 
 
 def _display_name(name: Name) -> str:

@@ -384,7 +384,7 @@ class Papers:
 
         return grounds
 
-    def _slip(self) -> Iterator[a.Block]:
+    def slip(self) -> Iterator[a.Block]:
         # The slip is for the meeting that the minutes record.
         self._begin("bien-ban")
         yield self._council_letterhead("", self._details.day("ngay", "Ngày"))
@@ -405,7 +405,7 @@ class Papers:
                 title, rows, (a.Column("Thành tích", 40), self._grounds(title)), *boxes
             )
 
-    def _minutes(self) -> Iterator[a.Block]:
+    def minutes(self) -> Iterator[a.Block]:
         sitting, size = self._sitting, self._sitting.council_size or SHORT_BLANK
         details, (number, day) = self._details, self._number_and_day("BB", self._council_symbol)
         chair = self._office_key("chu-tich-hoi-dong"), "Chủ tịch Hội đồng"
@@ -506,7 +506,7 @@ class Papers:
                 f"Quyết định đã được đính chính {document_date(day)}; bản này in theo nội dung sau đính chính."
             )
 
-    def _decision(self) -> Iterator[a.Block]:
+    def decision(self) -> Iterator[a.Block]:
         sitting = self._sitting
         text = self._line(
             "chuc-nang/",
@@ -570,7 +570,7 @@ class Papers:
     def _money(amount: int) -> str:
         return display_number(amount) if amount else SHORT_BLANK * 3
 
-    def _proposal(self) -> Iterator[a.Block]:
+    def proposal(self) -> Iterator[a.Block]:
         superior, issued = (
             submission_addressee(self._superior),
             self._number_and_day("TTr", self._symbol),
@@ -607,7 +607,7 @@ class Papers:
             has_grounds=True,
         )
 
-    def _payments(self) -> Iterator[a.Block]:
+    def payments(self) -> Iterator[a.Block]:
         sitting, day = self._sitting, self._sitting.details.day
         paid = sorted(
             ((key, row) for key, row in sitting.rows.items() if sitting.rewards[key]),
@@ -699,9 +699,9 @@ class Papers:
 
 
 DOCUMENTS: Final[Mapping[str, tuple[Word, Callable[[Papers], Iterator[a.Block]]]]] = {
-    "phieu-bau": (Word("Phiếu bầu", "Voting slip"), Papers._slip),
-    "bien-ban": (Word("Biên bản họp Hội đồng", "Council's minutes"), Papers._minutes),
-    "quyet-dinh": (Word("Quyết định", "Decision"), Papers._decision),
-    "to-trinh": (Word("Tờ trình cấp trên", "Proposal to the superior"), Papers._proposal),
-    "chi-thuong": (Word("Danh sách chi thưởng", "Payment list"), Papers._payments),
+    "phieu-bau": (Word("Phiếu bầu", "Voting slip"), Papers.slip),
+    "bien-ban": (Word("Biên bản họp Hội đồng", "Council's minutes"), Papers.minutes),
+    "quyet-dinh": (Word("Quyết định", "Decision"), Papers.decision),
+    "to-trinh": (Word("Tờ trình cấp trên", "Proposal to the superior"), Papers.proposal),
+    "chi-thuong": (Word("Danh sách chi thưởng", "Payment list"), Papers.payments),
 }

@@ -216,7 +216,7 @@ class _HonourPages(DeskPages):
             registry = home_registry(request)
             decisions = [
                 each
-                for each in registry._honours_in_force()
+                for each in registry.honours_in_force()
                 if code in {each.unit, registry.authority}
             ]
             reading_of = partial(staff_year, read, registry.authority)

@@ -307,7 +307,7 @@ class Sitting:
         self.year_kind = YEAR_KINDS[code]
         # An office's copy of its authority's rules has another digest, which would outdate its signed decisions.
         keeps_shared_rules = self.rules.unit != self.office and any(
-            (each.unit, each.year) == own for each in registry._honours_in_force()
+            (each.unit, each.year) == own for each in registry.honours_in_force()
         )
         if self.records_year_kind and (
             self.has_new_rules
@@ -323,7 +323,7 @@ class Sitting:
     @property
     def has_new_rules(self) -> bool:
         """Whether a signature also records the rules, which hold the kind of year."""
-        return self.rules != self.registry._honour_rules_of(self.office, self.year)
+        return self.rules != self.registry.honour_rules_of(self.office, self.year)
 
     @property
     def year_kind_key(self) -> str:
@@ -369,7 +369,7 @@ class Sitting:
         """The office's symbol according to its letterhead, the number of this or an earlier decision, or its name."""
         texts = self.details.texts
         earlier = [
-            each.decision for each in self.registry._honours_in_force() if each.unit == self.office
+            each.decision for each in self.registry.honours_in_force() if each.unit == self.office
         ]
         used = (
             number.partition("/")[2].partition("-")[2]

@@ -56,7 +56,7 @@ class YearDecisions:
         self._past = [p for p in registry.past_honours if (p[0].unit, p[0].year) == (office, year)]
         self.in_force = {
             each.part or 1: each
-            for each in registry._honours_in_force()
+            for each in registry.honours_in_force()
             if (each.unit, each.year) == (office, year)
         }
         intact = {sheet.root: sheet for sheet in sheets if not sheet.is_damaged}

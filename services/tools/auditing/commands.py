@@ -63,7 +63,7 @@ from thidua.clock import WallClock
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import RejectError, ThiduaError
 from thidua.language import both, concat
-from thidua.tlog.faults import ArchiveFaultError, _FileNotServedError
+from thidua.tlog.faults import ArchiveFaultError, FileNotServedError
 from thidua.tlog.prints import compare as compare_prints
 from thidua_server.service.stream_reader import new_client
 
@@ -130,7 +130,7 @@ def _exit_on_error() -> Iterator[None]:
                 malformed = both("sổ có sự kiện sai dạng", "the log has a malformed event")
                 raise _UnreadableEventError(malformed) from None
     except InternalError as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
+        echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(EXIT_INTERNAL) from None
     except ArchiveFaultError as error:
         echo(
@@ -139,13 +139,13 @@ def _exit_on_error() -> Iterator[None]:
                 ": ",
                 error,
                 "\n",
-                error._printed_advice(),
+                error.printed_advice(),
             ),
             err=True,
         )
         raise typer.Exit(EXIT_FAILS) from None
-    except _FileNotServedError as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
+    except FileNotServedError as error:
+        echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(EXIT_UNAVAILABLE) from None
     except RedisError as error:
         echo(concat("Redis ", both("không trả lời", "does not answer"), ": ", error), err=True)
@@ -161,7 +161,7 @@ def _exit_on_error() -> Iterator[None]:
                 ": ",
                 failure,
                 "\n",
-                failure._printed_advice(),
+                failure.printed_advice(),
             ),
             err=True,
         )

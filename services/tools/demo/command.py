@@ -111,7 +111,7 @@ def demo(
             port=None if once else port,
         )
     except ThiduaError as error:
-        progress.say(concat(error, "\n", error._printed_advice()))
+        progress.say(concat(error, "\n", error.printed_advice()))
         if any(folder.glob("*.log")):
             progress.say(both("Nhật ký các tiến trình", "process logs") + f": {folder}")
         else:

@@ -25,7 +25,7 @@ from thidua.errors import RejectError
 from thidua.given_files import LARGE_FILE, read_file
 from thidua.language import both, concat
 from thidua.refusals import Code as RefusalCode
-from thidua.text import _composed
+from thidua.text import composed
 from thidua.text_files import as_utf8
 
 Model = TypeVar("Model", bound=BaseModel)
@@ -197,7 +197,7 @@ def parse_scenario(text: str) -> Scenario:
 
 def _parse_object(number: int, raw: str) -> dict[str, Any]:
     try:
-        fields = _composed(json.loads(raw))
+        fields = composed(json.loads(raw))
     except (ValueError, RecursionError) as error:
         raise ScenarioError(
             number, concat(both("không phải JSON", "no JSON"), ": ", error)

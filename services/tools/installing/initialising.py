@@ -70,7 +70,7 @@ def initialise(
         echo(describe_store_error("Redis", error), err=True)
         raise typer.Exit(1) from None
     except StoreRefusedError as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
+        echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(1) from None
     except (ThiduaError, ValueError) as error:
         echo(error, err=True)

@@ -139,7 +139,7 @@ class KeyReplacement:
         else:
             signer, log_keys = self._add_key(held, secrets)
         store_log_keys(self.home, log_keys, self.record.root_spki)
-        store_checkpoint_keys(self.folder, [one.key for one in reversed(signer._each)])
+        store_checkpoint_keys(self.folder, [one.key for one in reversed(signer.each)])
         pending.unlink(missing_ok=True)
         for path in services:
             self._load_or_create(path)
@@ -161,7 +161,7 @@ class KeyReplacement:
         RetiredSecrets(keys=tuple(sorted(retired)), passwords=passwords, replaced=now).write(
             self.home
         )
-        former = tuple(one.key for one in (held._each if held else ()) if one.public != public)
+        former = tuple(one.key for one in (held.each if held else ()) if one.public != public)
         log_keys = tuple(dict.fromkeys((*self.log_keys, public)))
         return NoteSigner(public.name, key, former=former), log_keys
 

@@ -31,9 +31,9 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
-    _note_delivery,
     identity,
     note,
+    note_delivery,
     show,
 )
 from thidua.cli.help import command_help
@@ -200,7 +200,7 @@ def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
     )
     try:
         client.flush()
-        _note_delivery(client)
+        note_delivery(client)
     except RetryError as error:
         note(error)
     finally:

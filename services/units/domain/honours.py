@@ -88,7 +88,7 @@ def _check_decision(data: u.HonoursDecidedV2, context: RegistryContext) -> Refus
         is_early = data.decided_on < first_day
         expected = Phrase.FROM_DAY(first_day) if is_early else Phrase.UNTIL_DAY(context.day)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
-    rules = registry._honour_rules_of(data.unit, data.year)
+    rules = registry.honour_rules_of(data.unit, data.year)
     if rules is None or rules.digest != data.rules:
         what = Phrase.HONOUR_RULES(data.unit, data.year)
         return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": data.rules})
@@ -116,7 +116,7 @@ def _check_decision(data: u.HonoursDecidedV2, context: RegistryContext) -> Refus
 def _check_other_decisions(data: u.HonoursDecidedV2, context: RegistryContext) -> Refused | None:
     """Refuse a decision that repeats another of its year, or whose rows were not compared with all of them."""
     registry, own = context.registry, (data.unit, data.year)
-    others = [each for each in registry._honours_in_force() if (each.unit, each.year) == own]
+    others = [each for each in registry.honours_in_force() if (each.unit, each.year) == own]
     if any(each.part == data.part for each in others):
         return Refused(Code.ALREADY_DONE, {"what": Phrase.HONOURS(*own)})
     for each in others:

@@ -338,7 +338,7 @@ class Authenticity:
         The expected values come from the top-level authority's registry, as it was before the entry.
         """
         root = self._registries.get(self._root) or Registry(self._root)
-        if problem := self._judge_checker._fault(entry, opened, root):
+        if problem := self._judge_checker.find_fault(entry, opened, root):
             self._raise_not_authentic(entry, "judge", problem)
 
     def _read_root_key(self, entry: Entry, opened: Opened) -> Key:

@@ -170,10 +170,10 @@ class Result:
     en: str = ""
     position: int | None = None
     count: int | None = None
-    _detail: str = field(init=False, repr=False, compare=False)
+    detail: str = field(init=False, repr=False, compare=False)
 
     def __post_init__(self) -> None:
         detail = self.vi if self.vi == self.en else both(self.vi, self.en)
-        object.__setattr__(self, "_detail", detail)
+        object.__setattr__(self, "detail", detail)
         object.__setattr__(self, "vi", str(self.vi))
         object.__setattr__(self, "en", str(self.en))

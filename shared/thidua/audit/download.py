@@ -19,8 +19,8 @@ from thidua.client.retry_after import parse_retry_after
 from thidua.errors import RetryError
 from thidua.language import both, concat, english
 from thidua.network import Transport
-from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, _FileNotServedError
-from thidua.tlog.kept_notes import PACK, PACKED, KeptNotes, _read_notes_from_tarball
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, FileNotServedError
+from thidua.tlog.kept_notes import PACK, PACKED, KeptNotes, read_notes_from_tarball
 from thidua.tlog.key_fingerprint import (
     LOG_KEY,
     NoLogKeyError,
@@ -100,7 +100,7 @@ class _AccessDeniedError(ArchiveAwayError):
     )
 
 
-class _NotTheFileError(ArchiveAwayError, _FileNotServedError):
+class _NotTheFileError(ArchiveAwayError, FileNotServedError):
     """The connection failed, or the response is not the requested file."""
 
 
@@ -291,7 +291,7 @@ class RemoteArchive:
             return self._download(path, MOST_NOTE_BYTES, read_note)
         first = int(path.removesuffix(PACK).rpartition("/")[2])
         return self._download(
-            path, _MAX_PACK_BYTES, lambda data: _read_notes_from_tarball(data, path, first)
+            path, _MAX_PACK_BYTES, lambda data: read_notes_from_tarball(data, path, first)
         )
 
     def _entries(self, after: int, size: int) -> list[bytes]:

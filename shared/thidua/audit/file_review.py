@@ -10,7 +10,7 @@ from thidua.audit.caveats import Caveat, Severity, printable
 from thidua.language import both
 from thidua.os_errors import os_reason
 from thidua.signing import payload_of
-from thidua.tlog.faults import _GivenFileUnreadableError
+from thidua.tlog.faults import GivenFileUnreadableError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping
@@ -29,15 +29,13 @@ def hash_files(paths: Iterable[Path]) -> dict[Path, str]:
     for given in paths:
         files = sorted(p for p in given.rglob("*") if p.is_file()) if given.is_dir() else [given]
         if not files:
-            raise _GivenFileUnreadableError(
-                str(given), both("thư mục trống", "the folder is empty")
-            )
+            raise GivenFileUnreadableError(str(given), both("thư mục trống", "the folder is empty"))
         for path in files:
             try:
                 with path.open("rb") as file:
                     hashes[path] = hashlib.file_digest(file, "sha256").hexdigest()
             except OSError as error:
-                raise _GivenFileUnreadableError(str(path), os_reason(error)) from None
+                raise GivenFileUnreadableError(str(path), os_reason(error)) from None
     return hashes
 
 

@@ -22,7 +22,7 @@ from thidua.honours.frozen import read_frozen
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
 from thidua.signing import payload_of
-from thidua.tlog.faults import _GivenFileUnreadableError
+from thidua.tlog.faults import GivenFileUnreadableError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -44,21 +44,21 @@ def read_workbook(path: Path) -> list[FrozenSheet]:
         from thidua.excel.book import open_book  # noqa: PLC0415 - an optional dependency
         from thidua.excel.faults import WorkbookError  # noqa: PLC0415 - an optional dependency
     except ImportError:
-        raise _GivenFileUnreadableError(str(path), "pip install 'thidua[excel]'") from None
+        raise GivenFileUnreadableError(str(path), "pip install 'thidua[excel]'") from None
     try:
         book = open_book(read_file(path, LARGE_FILE))
     except OSError as error:
-        raise _GivenFileUnreadableError(str(path), os_reason(error)) from None
+        raise GivenFileUnreadableError(str(path), os_reason(error)) from None
     except WorkbookError as error:
         problem = both(error.fault.title_vi, error.fault.title_en)
-        raise _GivenFileUnreadableError(str(path), problem) from None
+        raise GivenFileUnreadableError(str(path), problem) from None
     sheets = (
         read_frozen(sheet.name, ([str(cell) for cell in row] for row in sheet.cells))
         for sheet in book.sheets
     )
     if frozen := [sheet for sheet in sheets if sheet is not None]:
         return frozen
-    raise _GivenFileUnreadableError(
+    raise GivenFileUnreadableError(
         str(path), both("không có trang đã chốt", "it has no frozen sheet")
     )
 

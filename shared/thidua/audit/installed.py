@@ -21,7 +21,7 @@ def task_with_installed_rules(folder: Path, policy: Policy) -> Task:
         policy,
         judges=tuple(point.load() for point in entry_points(group="thidua.judges")),
         rebuilding=_find_function("thidua.rebuild"),
-        _inspecting=_find_function("thidua.results"),
+        inspecting=_find_function("thidua.results"),
     )
 
 

@@ -191,7 +191,7 @@ def render_report(scope: Scope, found: Verified | str, language: Language) -> st
         _add_results(page, found)
         _add_changes(page, found)
         _add_records(page, found)
-        _add_signature(page, asks_conclusion=bool(found._losses))
+        _add_signature(page, asks_conclusion=bool(found.losses))
         _add_loss_annex(page, found)
         _add_differences(page, found)
         _add_statements(page, found)
@@ -249,7 +249,7 @@ def _list_attention(found: Verified) -> list[str]:
     if count := sum(caveat.count for caveat in found.caveats if caveat.kind == "file-not-used"):
         vi = f"Có {count} tệp KHÔNG được đối chiếu, nêu tại phần III."
         remarks.append(both(vi, f"Part III names files that were NOT checked ({count})."))
-    if any(year.changes for year in found._years or ()):
+    if any(year.changes for year in found.year_results or ()):
         vi = "Có kết quả thay đổi sau hội nghị, nêu tại phần VII."
         remarks.append(both(vi, "Results changed after a conference; see part VII."))
     remarks += describe_key_replacements(found)
@@ -284,7 +284,7 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
             *_describe_scope(scope),
         ]
     )
-    if found._log_verdict is Verdict.HOLDS:
+    if found.log_verdict is Verdict.HOLDS:
         page.add(
             "p",
             both(
@@ -292,13 +292,13 @@ def _add_verdict(page: _Page, found: Verified, scope: Scope) -> None:
                 "The log's keys match that fingerprint.",
             ),
         )
-    if found._log_verdict is Verdict.HOLDS and scope.has_earlier_copy:
+    if found.log_verdict is Verdict.HOLDS and scope.has_earlier_copy:
         vi = "Sổ giữ nguyên mọi mục có trong bản sao của lần kiểm tra trước."
         page.add("p", both(vi, "The log continues the copy from the previous audit."))
 
 
 def _list_concerns(found: Verified) -> list[Concern]:
-    return list(dict.fromkeys(one for caveat in found._losses for one in caveat.concerns))
+    return list(dict.fromkeys(one for caveat in found.losses for one in caveat.concerns))
 
 
 def _add_concerns(page: _Page, tag: str, heading: str, concerns: Sequence[Concern]) -> None:
@@ -315,10 +315,10 @@ def _add_loss_annex(page: _Page, found: Verified) -> None:
 
 
 def _describe_period(found: Verified) -> list[str]:
-    if not {1, found.size} <= found._records.keys():
+    if not {1, found.size} <= found.described_entries.keys():
         return []
-    first = found._records[1]
-    last = found._records[found.size]
+    first = found.described_entries[1]
+    last = found.described_entries[found.size]
     names = {office.source: office.name for office in found.coverage}
     authority = names.get(f"/authorities/{first.office}", first.office)
     return [
@@ -423,7 +423,7 @@ def _add_papers(page: _Page, found: Verified, scope: Scope) -> None:
         "named small", [both("Văn bản", "Paper"), both("Kết quả đối chiếu", "Finding")], rows
     )
     _add_blanks(page, [check for check in papers if check.blanks])
-    listed_later = {change for year in found._years or () for change in year.changes or ()}
+    listed_later = {change for year in found.year_results or () for change in year.changes or ()}
     changes = distinct_changes(found)
     if listed_later.intersection(changes):
         vi = "Chi tiết các thay đổi sau hội nghị nêu tại phần VII."
@@ -516,18 +516,18 @@ def _mark_changed_words(rebuilt: Element, held: Element) -> None:
 
 def _add_results(page: _Page, found: Verified) -> None:
     page.section("Kết quả từng năm theo sổ", "Each year's results in the log")
-    if found._years is None:
+    if found.year_results is None:
         page.add("p", _NOT_READ)
         return
-    if not found._years:
+    if not found.year_results:
         page.add("p", _NONE)
-    elif found._log_verdict is not Verdict.HOLDS:
+    elif found.log_verdict is not Verdict.HOLDS:
         vi = "Sổ chưa đạt, nên các kết quả dưới đây chưa được xác nhận."
         page.add("p", both(vi, "The log did not pass, so these results are not confirmed."))
     elif not found.holds:
         vi = "Đây là kết quả theo sổ hiện có; nếu sổ không bị mất một phần, kết quả có thể đã khác."
         page.add("p", both(vi, "Without the loss, these results might have been different."))
-    for year in found._years:
+    for year in found.year_results:
         page.add("h3", concat(year.name, f" ({year.cycle})"))
         rows: list[_Row] = [[name, page.by_rank(text)] for name, text in year.results]
         page.table("named", [both("Nội dung", "Subject"), both("Kết quả", "Result")], rows)
@@ -538,9 +538,9 @@ def _add_results(page: _Page, found: Verified) -> None:
 
 def _add_changes(page: _Page, found: Verified) -> None:
     page.section("Thay đổi sau hội nghị", "Changes after the conference")
-    if not found._years:
-        page.add("p", _NOT_READ if found._years is None else _NONE)
-    for year in found._years or ():
+    if not found.year_results:
+        page.add("p", _NOT_READ if found.year_results is None else _NONE)
+    for year in found.year_results or ():
         if year.changes is None:
             state = both("chưa họp bình xét.", "no conference has decided anything yet.")
             page.add("p", concat(year.name, ": ", state))
@@ -561,14 +561,14 @@ def _add_change(page: _Page, change: Change) -> None:
 def _add_records(page: _Page, found: Verified) -> None:
     page.section("Nội dung nhập thay đơn vị", "Entered on a unit's behalf")
     if not found.on_behalf:
-        page.add("p", _NOT_READ if found._years is None else _NONE)
+        page.add("p", _NOT_READ if found.year_results is None else _NONE)
         return
     vi = "Sổ chỉ chứng minh bên nhập đã nhập gì; cần đối chiếu với các văn bản gốc."
     en = "The log proves only what the recorder entered; compare it with the source documents."
     page.add("p", both(vi, en))
     rows: list[_Row] = []
     for record in found.on_behalf:
-        step = found._records.get(record.position)
+        step = found.described_entries.get(record.position)
         day = "/".join(reversed(record.stated.split("-"))) or "–"
         vi = f"{record.recorder} nhập thay {record.unit}; ngày khai: {day}"
         en = f"{record.recorder} for {record.unit}; stated date: {day}"
@@ -595,7 +595,7 @@ def _add_checks(page: _Page, found: Verified) -> None:
         if result.position is not None:
             outcome.append(concat(_ENTRY, f" {result.position}"))
         if result.vi and result.verdict is not Verdict.NOTHING:
-            outcome.append(result._detail)
+            outcome.append(result.detail)
         rows.append([result.check, both(check.title_vi, check.title_en), outcome])
     page.table(
         "numbered small",

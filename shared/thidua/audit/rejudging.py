@@ -218,9 +218,9 @@ class Rejudging:
 
         Such an event is missing if the log was cut off in the middle of an append.
         """
-        return self._missing(None)
+        return self.find_missing(None)
 
-    def _missing(self, kid: str | None) -> Missing | None:
+    def find_missing(self, kid: str | None) -> Missing | None:
         """Return the missing event as the next one of the key *kid*, or else of the service's first key."""
         for service, pending in self._pending.items():
             if pending.events:

@@ -142,19 +142,19 @@ class SpillingFold(Folded[S]):
     def hold(self, subject: str, state: S) -> None:
         """Set the state of a cycle and keep it in memory."""
         self._unchanged_sweeps.pop(subject, None)
-        self._cycles[subject] = state
+        self.cycles[subject] = state
 
     def active(self) -> Iterable[str]:
         """Return the subjects of the cycles for which a derived event may still become due."""
         return tuple(
             subject
             for subject in self.subjects()
-            if subject in self._cycles or subject not in self._finished
+            if subject in self.cycles or subject not in self._finished
         )
 
     def sweep(self, now: datetime) -> None:
         """Move the cycles that have stopped changing to the temporary file."""
-        for subject, state in tuple(self._cycles.items()):
+        for subject, state in tuple(self.cycles.items()):
             sweeps = self._unchanged_sweeps.pop(subject, 0)
             is_over = self.judge.is_finished(state)
             if sweeps < (1 if is_over else OPEN_CYCLE_SWEEPS):
@@ -169,4 +169,4 @@ class SpillingFold(Folded[S]):
             # A state that is nested too deeply for pickle stays in memory.
             with suppress(RecursionError):
                 self._spilled.store(subject, state)
-                del self._cycles[subject]
+                del self.cycles[subject]

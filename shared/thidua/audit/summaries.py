@@ -130,7 +130,7 @@ def _summarise_result(result: Result, names: Mapping[str, str], files: TileFolde
     if sentence and files is not None and result.position is not None:
         return fill(sentence, _describe_entry(result.position, names, files))
     check = CHECKS[result.check]
-    detail = result._detail
+    detail = result.detail
     title = both(check.title_vi, check.title_en)
     return concat(both("Phép kiểm", "The check"), " “", title, f"” ({result.check}): ", detail, ".")
 

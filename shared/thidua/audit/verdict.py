@@ -94,19 +94,19 @@ def format_verdict(verified: Verified) -> str:
 def verdict_paragraphs(verified: Verified) -> list[str]:
     """Return what is said of the disputed papers, of the log, of its restores, and of all papers."""
     lead = both("Về phần bị mất", "The loss")
-    losses = [concat(lead, ": ", caveat.summary) for caveat in verified._losses]
+    losses = [concat(lead, ": ", caveat.summary) for caveat in verified.losses]
     log = [_judge_log(verified)]
-    if verified._log_verdict is Verdict.HOLDS and not verified.holds:
-        differs = any(caveat.kind == "repair-differs" for caveat in verified._losses)
+    if verified.log_verdict is Verdict.HOLDS and not verified.holds:
+        differs = any(caveat.kind == "repair-differs" for caveat in verified.losses)
         log.insert(0, concat(_LOSS_SHOWN, _DIFFERS if differs else ""))
     return [*name_disputed_papers(verified), *log, *losses, *_count_papers(verified)]
 
 
 def _judge_log(verified: Verified) -> str:
     if verified.fails:
-        return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified._summary)
-    if verified._log_verdict is not Verdict.HOLDS:
-        return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified._summary)
+        return concat(both("KHÔNG ĐÚNG", "Failed"), ": ", verified.summary)
+    if verified.log_verdict is not Verdict.HOLDS:
+        return concat(both("CHƯA THỂ KẾT LUẬN", "No conclusion"), ": ", verified.summary)
     heading = both("ĐÚNG", "Passed")
     if name_disputed_papers(verified) or not verified.holds:
         heading = both("Về sổ", "The log")
@@ -182,7 +182,7 @@ def _name_papers(heading: str, checks: list[PaperCheck]) -> list[str]:
 
 def describe_key_replacements(verified: Verified) -> list[str]:
     """Return the sentence that says how often the log's key was replaced, if it ever was."""
-    count = verified._key_replacements
+    count = verified.key_replacements
     if not count:
         return []
     vi = f"Khóa của sổ đã được thay {count} lần. Hãy hỏi cơ quan chủ trì về lý do, và dùng mã nhận dạng sổ trong biên bản mới nhất."

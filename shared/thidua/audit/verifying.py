@@ -71,16 +71,16 @@ class Verified:
     disclosed: tuple[RowFound, ...] = ()
     caveats: tuple[Caveat, ...] = ()
     on_behalf: tuple[OnBehalf, ...] = ()
-    _summary: str = ""
+    summary: str = ""
     """The main reason why the log did not pass, in a plain sentence."""
     coverage: tuple[OfficeCoverage, ...] = ()
     """How many of each office's events have a kept receipt. It is empty if the replay stopped at a fault."""
     papers: tuple[PaperCheck, ...] = ()
-    _years: tuple[Year, ...] | None = None
+    year_results: tuple[Year, ...] | None = None
     """Each year's results, if they were asked for and the log's decisions could be replayed."""
-    _records: Mapping[int, Step] = field(default_factory=dict)
+    described_entries: Mapping[int, Step] = field(default_factory=dict)
     """The first and last entries and those of ``on_behalf`` in words, under the same condition."""
-    _key_replacements: int = 0
+    key_replacements: int = 0
     """How often the log's key was replaced, by the archive's own list."""
 
     @property
@@ -95,7 +95,7 @@ class Verified:
         return self.size > 0 and all(result.verdict in good for result in self.results)
 
     @property
-    def _log_verdict(self) -> Verdict:
+    def log_verdict(self) -> Verdict:
         """The verdict on the log as it stands, whatever a restore lost."""
         if self.fails:
             return Verdict.FAILS
@@ -103,7 +103,7 @@ class Verified:
         return Verdict.HOLDS if log.holds else Verdict.NOT_CHECKED
 
     @property
-    def _losses(self) -> list[Caveat]:
+    def losses(self) -> list[Caveat]:
         """The findings on the restores. Those on a loss that a receipt shows are more than warnings."""
         return [caveat for caveat in self.caveats if caveat.is_verdict_on_loss]
 
@@ -116,12 +116,12 @@ class Verified:
             "root": self.root,
             "holds": self.holds,
             "fails": self.fails,
-            "log": str(self._log_verdict),
+            "log": str(self.log_verdict),
             "loss": [
                 one.document() | one.detail | {"items": [item.document() for item in one.concerns]}
-                for one in self._losses
+                for one in self.losses
             ],
-            "key_replacements": self._key_replacements,
+            "key_replacements": self.key_replacements,
             "counts": dict(self.counts),
             "disclosed": [row._asdict() for row in self.disclosed],
             "caveats": [caveat.document() for caveat in self.caveats],
@@ -158,8 +158,8 @@ class Task:
     disclosures: Sequence[DisclosedTo] = ()
     evidence: PublisherEvidence = NO_EVIDENCE
     honours: Sequence[FrozenSheet] = ()
-    _inspecting: Inspecting | None = None
-    _with_years: bool = False
+    inspecting: Inspecting | None = None
+    with_years: bool = False
 
 
 def policy_in(path: Path, folder: Path) -> Policy:
@@ -201,7 +201,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         # The other checks only repeat that there is no checkpoint.
         summary = summarise([one for one in results if one.check == "V03"], (), {}, None)
         return Verified(
-            task.policy.log.name, 0, "", results, _summary=summary, papers=_unchecked_papers(task)
+            task.policy.log.name, 0, "", results, summary=summary, papers=_unchecked_papers(task)
         )
     if checkpoint.size == 0:
         findings.fails("V01", None, both("sổ trống, không có gì để kiểm", "the log is empty"))
@@ -250,11 +250,11 @@ def _inspect(task: Task, findings: Findings) -> tuple[tuple[Year, ...] | None, d
     )
     years = None
     records: dict[int, Step] = {}
-    if task._inspecting is not None and is_sound and (findings.papers or task._with_years):
+    if task.inspecting is not None and is_sound and (findings.papers or task.with_years):
         archive = hold_archive(task.folder, Policy(task.policy.log))
-        with task._inspecting(archive) as inspection:
+        with task.inspecting(archive) as inspection:
             findings.papers = check_texts(findings.papers, inspection)
-            if task._with_years:
+            if task.with_years:
                 years = inspection.years()
                 entered = (record.position for record in findings.on_behalf)
                 records = inspection.describe({1, archive.size, *entered})

@@ -38,10 +38,10 @@ class WhoJudged:
         event, or ``None`` if the event failed schema validation. The argument *root* is the top-level
         authority's registry as it was before the entry.
         """
-        fault = self._fault(entry, opened, root)
+        fault = self.find_fault(entry, opened, root)
         return fault and str(fault)
 
-    def _fault(self, entry: Entry, opened: Opened | None, root: Registry) -> str | None:
+    def find_fault(self, entry: Entry, opened: Opened | None, root: Registry) -> str | None:
         if entry.by == GENESIS:
             if opened is None or not entry.is_recorded:
                 return both(

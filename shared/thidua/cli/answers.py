@@ -29,7 +29,7 @@ from thidua.errors import MalformedError, RejectError, RetryError, SignatureErro
 from thidua.language import Message, both, concat, join
 from thidua.os_errors import os_reason
 from thidua.refusals import CATALOGUE
-from thidua.refusals.fact_words import _expectation
+from thidua.refusals.fact_words import expectation
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import PolicyFileError
 
@@ -234,10 +234,10 @@ def exit_of(error: ThiduaError) -> Exit:
 def fail(error: ThiduaError) -> Exit:
     """Print an error and its suggested fix to stderr, and return the exit code."""
     if isinstance(error, (MalformedError, SignatureError)):
-        note(concat(f"{error.path or '/'}: ", _expectation(error.expected, error.given)))
+        note(concat(f"{error.path or '/'}: ", expectation(error.expected, error.given)))
     else:
         note(error)
-    note(error._printed_advice())
+    note(error.printed_advice())
     return exit_of(error)
 
 
@@ -248,9 +248,9 @@ def _held_line(service: str, reason: str) -> str:
     return concat(f"{service}: ", both(refusal.title_vi, refusal.title_en), " (", reason, ")")
 
 
-def _note_delivery(client: PublisherClient) -> None:
+def note_delivery(client: PublisherClient) -> None:
     """Print why events are still queued, and warn if this machine's clock is wrong."""
-    for service, hold in client._held.items():
+    for service, hold in client.held_back.items():
         if hold.summary not in CATALOGUE:
             note(_held_line(service, hold.reason))
             continue
@@ -259,18 +259,18 @@ def _note_delivery(client: PublisherClient) -> None:
             note(hold.reason)
     if _is_signer_rejected(client):
         note(STAYS_QUEUED)
-    if client.door._clock_warning is not None:
-        note(client.door._clock_warning)
+    if client.door.clock_warning is not None:
+        note(client.door.clock_warning)
 
 
 def _is_signer_rejected(client: PublisherClient) -> bool:
     """Return whether the server has finally refused the publisher's key or origin."""
     return any(
-        hold.summary == hold.signer_fault and not hold.retry for hold in client._held.values()
+        hold.summary == hold.signer_fault and not hold.retry for hold in client.held_back.values()
     )
 
 
-def _delivery_outcome(client: PublisherClient, items: list[Item]) -> Exit:
+def delivery_outcome(client: PublisherClient, items: list[Item]) -> Exit:
     """Return the exit code for sent events. A members-only site rejects a key before it has seen any event."""
     if not _is_signer_rejected(client) or not any(item.is_unsent for item in items):
         return outcome_of(items)
@@ -279,13 +279,13 @@ def _delivery_outcome(client: PublisherClient, items: list[Item]) -> Exit:
     return Exit.REFUSED
 
 
-def _note_blockers(outbox: Outbox, items: Iterable[Item]) -> None:
+def note_blockers(outbox: Outbox, items: Iterable[Item]) -> None:
     """Name each rejected event behind which some of *items* wait."""
     last_waiting = {
         item.service: item for item in items if item.state in (State.QUEUED, State.SIGNED)
     }
     for item in last_waiting.values():
-        if (blocker := outbox._blocker_of(item)) is not None:
+        if (blocker := outbox.blocker_of(item)) is not None:
             note(concat(f"{item.id}: ", blocked_reason(blocker)))
 
 
@@ -326,7 +326,7 @@ def document_of(item: Item) -> dict[str, Any]:
     }
 
 
-def _line_of(item: Item) -> str:
+def line_of(item: Item) -> str:
     answer = item.answer or {}
     event = [f"{item.n}", item.id, item.type, item.subject]
     outcome = [_STATE_LABELS[item.state]]

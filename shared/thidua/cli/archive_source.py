@@ -19,7 +19,7 @@ from thidua.cli.terminal import echo
 from thidua.errors import ThiduaError
 from thidua.language import both, concat
 from thidua.temporary import temporary_folder
-from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, _FileNotServedError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, FileNotServedError
 from thidua.tlog.key_fingerprint import (
     MistypedFingerprintError,
     find_policy,
@@ -120,9 +120,9 @@ def exit_on_archive_error() -> Iterator[None]:
         with naming_internal_errors():
             yield
     except ThiduaError as error:
-        echo(concat(error, "\n", error._printed_advice()), err=True)
+        echo(concat(error, "\n", error.printed_advice()), err=True)
         code = EXIT_FAILS if isinstance(error, ArchiveFaultError) else EXIT_NOT_CHECKED
-        if isinstance(error, _FileNotServedError):
+        if isinstance(error, FileNotServedError):
             code = _EXIT_UNAVAILABLE
         elif isinstance(error, InternalError):
             code = _EXIT_INTERNAL

@@ -28,7 +28,7 @@ from thidua.client.receipt_files import files_in, read_receipt_files
 from thidua.clock import LOCAL, WallClock
 from thidua.errors import RejectError
 from thidua.language import Language, both, concat, in_language, message_of
-from thidua.tlog.faults import ArchiveFaultError, _GivenFileUnreadableError
+from thidua.tlog.faults import ArchiveFaultError, GivenFileUnreadableError
 from thidua.tlog.key_fingerprint import parse_key_fingerprint
 from thidua.tlog.log_keys import read_log_keys, update_policy_file
 from thidua.tlog.tiles import CHECKPOINT
@@ -96,7 +96,7 @@ def audit_log(
     try:
         with _open(str(source), trust, _optional_path(read_token_file), folder) as (archive, keys):
             task = task_with_installed_rules(archive, keys)
-            task = replace(task, evidence=held, jobs=jobs, _with_years=True)
+            task = replace(task, evidence=held, jobs=jobs, with_years=True)
             with progress_bar(both("Kiểm tra", "verifying"), animated=False) as progress:
                 verified = verify(task, progress)
     except ArchiveFaultError as error:
@@ -138,7 +138,7 @@ def _read_evidence(given: str | Path | Iterable[str | Path], into: Path) -> Publ
                 "không phải tệp, thư mục hay nội dung mã QR",
                 "is no file, folder or text of a QR code",
             )
-            raise _GivenFileUnreadableError(str(item), fault)
+            raise GivenFileUnreadableError(str(item), fault)
         elif path.is_dir():
             for file in _files_of_evidence(path, into):
                 if is_paper_file(file):
@@ -157,7 +157,7 @@ def _files_of_evidence(folder: Path, into: Path) -> list[Path]:
         raise _ReportAmongEvidenceError(into)
     if files := files_in(folder):
         return files
-    raise _GivenFileUnreadableError(str(folder), both("thư mục trống", "the folder is empty"))
+    raise GivenFileUnreadableError(str(folder), both("thư mục trống", "the folder is empty"))
 
 
 @contextmanager

@@ -13,11 +13,11 @@ import typer
 
 from thidua.cli.answers import (
     Exit,
-    _line_of,
-    _note_delivery,
     document_of,
     identity,
+    line_of,
     note,
+    note_delivery,
     outcome_of,
     show,
 )
@@ -288,13 +288,13 @@ def publish(client: PublisherClient, subject: str, data: EventData, name: str) -
     document = data.model_dump(mode="json")
     item = client.publish(data.TYPE, subject, document, event_id=f"{name}:{number}")
     if item.is_unsent:
-        _note_delivery(client)
+        note_delivery(client)
     return item
 
 
 def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any) -> None:
     """Print the event's outcome and exit with the corresponding code."""
-    show({**more, "event": document_of(item)}, [*lines, _line_of(item)], as_json=as_json)
+    show({**more, "event": document_of(item)}, [*lines, line_of(item)], as_json=as_json)
     code = outcome_of([item])
     if code is Exit.UNAVAILABLE:
         note(

@@ -29,7 +29,7 @@ def try_events(client: PublisherClient, events: list[Outgoing], *, as_json: bool
     """Try each event, print the answers and what was not checked, and return the exit code."""
     for event in events:
         # A used ID rejects the whole file, also while the server is unreachable.
-        client.outbox._check_queueable(event)
+        client.outbox.check_queueable(event)
     trials = [try_event(client, event) for event in events]
     trials[1:] = [
         replace(trial, not_checked=(*trial.not_checked, _EARLIER_EVENTS)) for trial in trials[1:]

@@ -6,21 +6,19 @@ import json
 import re
 from typing import Any, Final, NamedTuple
 
-from thidua.client.outbox import MOST_DATA, _encode_data
+from thidua.client.outbox import MOST_DATA, encode_data
 from thidua.client.outgoing import Outgoing
 from thidua.client.type_names import full_type
 from thidua.client.validation import FormFault, form_faults
 from thidua.errors import MalformedError
 from thidua.language import both, concat
 from thidua.refusals import Code
-from thidua.refusals.fact_words import _expectation
-from thidua.signing.strict_json import _parse_integer, _reject_duplicate_keys, parse_payload
-from thidua.text import _composed
+from thidua.refusals.fact_words import expectation
+from thidua.signing.strict_json import parse_integer, parse_payload, reject_duplicate_keys
+from thidua.text import composed
 
 ATTRIBUTES: Final = ("correction", "onbehalfof", "document", "stated")
-_DECODER: Final = json.JSONDecoder(
-    object_pairs_hook=_reject_duplicate_keys, parse_int=_parse_integer
-)
+_DECODER: Final = json.JSONDecoder(object_pairs_hook=reject_duplicate_keys, parse_int=parse_integer)
 _NOT_BLANK: Final = re.compile(r"[^\s\ufeff]")
 """A file that was joined from several has a byte order mark before each."""
 _TOO_DEEP: Final = both("các dấu ngoặc lồng nhau quá sâu", "its brackets are nested too deeply")
@@ -130,7 +128,7 @@ def _checked_event(place: str, value: object) -> FileEvent:
     try:
         text = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
         # A lone surrogate becomes its JSON escape again, which the parser explains.
-        fields = _composed(parse_payload(text.encode(errors="backslashreplace")))
+        fields = composed(parse_payload(text.encode(errors="backslashreplace")))
     except MalformedError as error:
         raise UnreadableError(_describe(error, place)) from None
     except RecursionError:
@@ -142,7 +140,7 @@ def _checked_event(place: str, value: object) -> FileEvent:
 
 def _size_faults(event: Outgoing) -> list[FormFault]:
     try:
-        _encode_data(event)
+        encode_data(event)
     except MalformedError as error:
         vi = f"dài quá {MOST_DATA} byte; hãy rút gọn, hoặc gửi kèm thành tệp"
         en = f"longer than {MOST_DATA} bytes; shorten it, or attach it as a file"
@@ -162,7 +160,7 @@ def _reused_id_fault(event_id: str, first_place: str) -> FormFault:
 
 def _describe(error: MalformedError, place: str) -> str:
     where = f"{place}{error.path}" or "/"
-    return concat(f"{where}: ", _expectation(error.expected, error.given))
+    return concat(f"{where}: ", expectation(error.expected, error.given))
 
 
 def _error_at_line(line: int, fault: str) -> UnreadableError:

@@ -22,14 +22,14 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
-    _delivery_outcome,
-    _line_of,
-    _note_blockers,
-    _note_delivery,
+    delivery_outcome,
     document_of,
     fail,
     identity,
+    line_of,
     note,
+    note_blockers,
+    note_delivery,
     show,
 )
 from thidua.cli.dry_run import try_events
@@ -142,7 +142,7 @@ def validate_event(file: File, as_json: AsJson = False) -> None:
     except (NoEventFileError, EventFileError) as error:
         raise typer.Exit(fail(error)) from None
     faults = find_faults(events)
-    lines = [fault._message() for fault in faults] or [
+    lines = [fault.message() for fault in faults] or [
         both("Đúng mẫu", "valid events") + f": {len(events)}"
     ]
     show(
@@ -284,7 +284,7 @@ def send_event(
     with closing(client.door):
         if dry_run:
             raise typer.Exit(try_events(client, events, as_json=as_json))
-        queued = client._queue_all(events)
+        queued = client.queue_all(events)
         blocked: dict[str, str] = {}
         try:
             flushed = client.flush()
@@ -295,18 +295,18 @@ def send_event(
             # Nothing else would tell of an earlier event that this command has delivered.
             for refused in flushed.refused:
                 if all(refused.n != item.n for item in queued):
-                    note(_line_of(refused))
-            _note_delivery(client)
+                    note(line_of(refused))
+            note_delivery(client)
     items: list[Item] = [
         replace(client.outbox.item(item.n), is_repeat=item.is_repeat) for item in queued
     ]
     show(
         {"events": [document_of(item) for item in items]},
-        [_line_of(item) for item in items],
+        [line_of(item) for item in items],
         as_json=as_json,
     )
-    _note_blockers(client.outbox, items)
-    code = _delivery_outcome(client, items)
+    note_blockers(client.outbox, items)
+    code = delivery_outcome(client, items)
     if Code.KEY_UNKNOWN in blocked.values():
         note(
             both(

@@ -126,10 +126,10 @@ def _read_sources(sources: list[Path]) -> list[RawEvent]:
         for event in read_events(path):
             events.append(event)
             try:
-                event._parse()
+                event.parse()
             except ValidationError as error:
                 fault = faults_in(error)[0]
-                line = event._attributes.line
+                line = event.attributes.line
                 message = both(
                     f"{path}, dòng {line}: đã bỏ qua {event.type} ({fault.path}: {fault.vi}). Hãy sửa rồi chạy lại.",
                     f"{path}, line {line}: {event.type} was left out ({fault.path}: {fault.en}). Correct it and run this again.",

@@ -12,7 +12,7 @@ from thidua.cli.answers import Exit, fail, identity, note
 from thidua.cli.help import command_help
 from thidua.cli.pipe import DeliveredCursor, abandon_output, write_lines
 from thidua.client.cursor_file import CursorFile
-from thidua.client.feed import Feed, FeedFilter, _NoFeedVerdictError
+from thidua.client.feed import Feed, FeedFilter, NoFeedVerdictError
 from thidua.errors import ThiduaError
 from thidua.language import both
 
@@ -132,7 +132,7 @@ def follow_events(
                     saved.write(after := delivered.cursor)
     except BrokenPipeError:
         raise typer.Exit(abandon_output()) from None
-    except _NoFeedVerdictError as error:
+    except NoFeedVerdictError as error:
         fail(error)
         raise typer.Exit(Exit.UNAVAILABLE) from None
     except ThiduaError as error:

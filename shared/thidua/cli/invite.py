@@ -17,11 +17,11 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
-    _line_of,
-    _note_delivery,
     document_of,
     identity,
+    line_of,
     note,
+    note_delivery,
     outcome_of,
     show,
 )
@@ -79,8 +79,8 @@ def invite(
     code = outcome_of([item])
     address = link.url(settings.url) if code in (Exit.GOOD, Exit.UNAVAILABLE) else None
     if not as_json:
-        note(_line_of(item))
-    _note_delivery(client)
+        note(line_of(item))
+    note_delivery(client)
     show(
         {"link": address, "event": document_of(item)}, [address] if address else [], as_json=as_json
     )

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, TypeVar
 
 import typer
 
-from thidua.cli.answers import AsJson, Exit, _note_delivery, identity, note, show
+from thidua.cli.answers import AsJson, Exit, identity, note, note_delivery, show
 from thidua.cli.help import command_help
 from thidua.cli.terminal import ask_secret
 from thidua.client.access import sign_session
@@ -211,7 +211,7 @@ def _accept(client: PublisherClient, invitation: Invitation, key: SigningKey, na
             note(both(problem.get(f"{part}_vi", ""), problem.get(f"{part}_en", "")))
         raise typer.Exit(Exit.REFUSED)
     if flushed.unsent:
-        _note_delivery(client)
+        note_delivery(client)
         raise NotJoinedYetError(
             both("Chưa biết sổ đã ghi khóa hay chưa.", "The key may not have been recorded yet.")
         )
@@ -303,7 +303,7 @@ def _write_if_absent(path: Path, content: bytes) -> None:
 def _write_settings(values: dict[str, str], *, outbox: str) -> None:
     """Write the settings, unless an earlier run did, and warn of variables that take precedence over them."""
     if not Path(PROJECT_FILE).exists():
-        Outbox(Path(outbox))._create()
+        Outbox(Path(outbox)).create()
         values = {**values, "outbox": outbox}
     lines = (
         f"{name} = {json.dumps(value, ensure_ascii=False)}\n" for name, value in values.items()

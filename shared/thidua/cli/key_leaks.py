@@ -21,9 +21,9 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
-    _line_of,
     document_of,
     identity,
+    line_of,
     note,
     outcome_of,
     show,
@@ -146,7 +146,7 @@ def leaked(
     lines = [_describe(credential) for credential in leak.credentials]
     show(
         document | {"events": [document_of(item) for item in items]},
-        [*lines, *map(_line_of, items)],
+        [*lines, *map(line_of, items)],
         as_json=as_json,
     )
     if not lines:
@@ -166,7 +166,7 @@ def leaked(
 
 
 def _fetch_leak(door: DoorClient, kid: str, since: date) -> KeyLeak:
-    reply = door._request(
+    reply = door.request(
         "GET", "/v1/key-leak", has_fields("data"), params={"kid": kid, "since": since.isoformat()}
     )
     if reply.status == HTTPStatus.NOT_FOUND:

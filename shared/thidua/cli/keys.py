@@ -19,11 +19,11 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
-    _line_of,
-    _note_delivery,
     document_of,
     identity,
+    line_of,
     note,
+    note_delivery,
     outcome_of,
     show,
     typed_passphrase,
@@ -155,7 +155,7 @@ def rotate(
                 copy_owner(Path(settings.need("key_file")).expanduser(), new_key_file)
             flushed = client.flush()
             if flushed.unsent:
-                _note_delivery(client)
+                note_delivery(client)
                 note(
                     both(
                         "Hãy gửi hết hộp gửi bằng khóa cũ trước",
@@ -178,8 +178,8 @@ def rotate(
             client.flush()
             rotation = client.outbox.item(rotation.n)
     if rotation.is_unsent:
-        _note_delivery(client)
-    show({"event": document_of(rotation)}, [_line_of(rotation)], as_json=as_json)
+        note_delivery(client)
+    show({"event": document_of(rotation)}, [line_of(rotation)], as_json=as_json)
     if rotation.state is State.RECORDED:
         _switch_settings_to_new_key(settings, new_key_file, new_kid)
     raise typer.Exit(outcome_of([rotation]))

@@ -17,13 +17,13 @@ from thidua.cli.answers import (
     Source,
     Url,
     Wait,
-    _delivery_outcome,
-    _line_of,
-    _note_blockers,
-    _note_delivery,
+    delivery_outcome,
     document_of,
     identity,
+    line_of,
     note,
+    note_blockers,
+    note_delivery,
     show,
 )
 from thidua.cli.help import command_help
@@ -45,7 +45,7 @@ app = typer.Typer(
 def _describe_outbox(outbox: Outbox, *, as_json: bool) -> dict[str, object]:
     """Name the outbox and warn if there is none, because another account may have its own. Return the same as JSON fields."""
     folder = outbox.folder.absolute()
-    exists = outbox._exists()
+    exists = outbox.exists()
     if not exists:
         note(
             both(
@@ -93,11 +93,11 @@ def list_outbox(
     items = box.items if everything else box.unsent
     show(
         {"unsent": len(box.unsent), "events": [document_of(item) for item in items], **described},
-        [_line_of(item) for item in items],
+        [line_of(item) for item in items],
         as_json=as_json,
     )
     if not as_json:
-        _note_blockers(box, items)
+        note_blockers(box, items)
         note(f"{len(box.unsent)} " + both("chưa gửi xong", "unsent"))
 
 
@@ -171,13 +171,13 @@ def flush_outbox(
                 {**document_of(item), "waited_seconds": waits.get(item.n)} for item in items
             ],
         },
-        [_line_of(item) for item in items],
+        [line_of(item) for item in items],
         as_json=as_json,
     )
     if not as_json:
         for item in flushed.settled:
             note(concat(f"{item.id}: ", _describe_wait(waits[item.n])))
-    _note_delivery(client)
+    note_delivery(client)
     if any(not is_signer_fault(item.answer) for item in flushed.stuck):
         note(
             both(
@@ -186,7 +186,7 @@ def flush_outbox(
                 en_alone="Correct the rejected event, then drop the original: thidua outbox drop N",
             )
         )
-    code = _delivery_outcome(client, items)
+    code = delivery_outcome(client, items)
     if adopt and flushed.held and code is Exit.GOOD:
         note(
             both(
@@ -268,4 +268,4 @@ def drop_event(
         note(both("Xác nhận bằng", "confirm with") + f": --confirm {item.id}")
         raise typer.Exit(Exit.USAGE)
     item = box.drop(number)
-    show({"event": document_of(item)}, [_line_of(item)], as_json=as_json)
+    show({"event": document_of(item)}, [line_of(item)], as_json=as_json)

@@ -228,7 +228,7 @@ def verify_folder(
 def _fails_on_warnings(found: Verified) -> bool:
     # Scripts rely on the code 4 that --strict has always given for a repair without a difference.
     is_repaired = any(one.kind == "repair-no-difference" for one in found.caveats)
-    is_intact = found._log_verdict is Verdict.HOLDS
+    is_intact = found.log_verdict is Verdict.HOLDS
     return bool(found.caveats) and (found.holds or (is_intact and is_repaired))
 
 
@@ -241,7 +241,7 @@ def _report_in_both_languages(found: Verified, papers: list[str]) -> str:
     checks = [*map(_format_check, found.results), *_format_details(found)]
     checks += format_coverage(found.coverage)
     conclusion = [_format_conclusion(found)]
-    if found._losses:
+    if found.losses:
         conclusion.insert(0, format_verdict(found))
     return str(
         _join_sections(_format_log(found), checks, papers, _format_caveats(found), conclusion)
@@ -289,7 +289,7 @@ def _format_check(result: Result, before_detail: str = "\n      ") -> str:
     location = (
         "" if result.position is None else both("vị trí", "position") + f" {result.position}: "
     )
-    return concat(line, before_detail, location, result._detail)
+    return concat(line, before_detail, location, result.detail)
 
 
 def _format_caveats(found: Verified) -> list[str]:

@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Final, Literal, Self, TypeVar, Unpack, overload
 
 from thidua.client.call import Call, stop_if_cancelled, when_queued
-from thidua.client.client import Client, EventT, _Attributes
+from thidua.client.client import Attributes, Client, EventT
 from thidua.client.reading import items_of
 from thidua.client.turns import Line, Workers
 
@@ -82,7 +82,7 @@ class AsyncClient:
         subject: str,
         *,
         again: bool = False,
-        **attributes: Unpack[_Attributes],
+        **attributes: Unpack[Attributes],
     ) -> Result:
         """
         Do what :meth:`Client.publish` does.
@@ -108,7 +108,7 @@ class AsyncClient:
             line.leave(ticket)
 
     async def dry_run(
-        self, event: EventData, subject: str, **attributes: Unpack[_Attributes]
+        self, event: EventData, subject: str, **attributes: Unpack[Attributes]
     ) -> Trial:
         """Do what :meth:`Client.dry_run` does."""
         return await self._run(lambda: self._client.dry_run(event, subject, **attributes))

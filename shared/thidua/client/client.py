@@ -68,7 +68,7 @@ _ANOTHER_WORKER: Final = both(
 )
 
 
-class _Attributes(TypedDict, total=False):
+class Attributes(TypedDict, total=False):
     event_id: EventId | None
     correction: str | None
     onbehalfof: str | None
@@ -146,7 +146,7 @@ class Client:
         # Loading the trusted certificates costs more than a request does.
         self._proof = replace(proof, tls=httpx.create_ssl_context(proof.verify))
         self._feeds: set[Feed] = set()
-        self._trail = CursorTrail()
+        self.trail = CursorTrail()
         self._written_position = 0
         self._read_position = 0
 
@@ -174,7 +174,7 @@ class Client:
         subject: str,
         *,
         again: bool = False,
-        **attributes: Unpack[_Attributes],
+        **attributes: Unpack[Attributes],
     ) -> Result:
         """
         Validate an event, store it in the outbox, send it and wait for the decision.
@@ -183,14 +183,14 @@ class Client:
         is safe, and returns the first one's current result. The other keywords are those of
         ``PublisherClient.publish``.
         """
-        _check_attributes("publish", attributes)
+        check_attributes("publish", attributes)
         deadline = time.monotonic() + self._timeout
         with self._open_sender(self._timeout) as sender:
-            item = sender.queue(_type_name(event), subject, event, again=again, **attributes)
+            item = sender.queue(type_name(event), subject, event, again=again, **attributes)
             note_queued()
             earlier = None
             if item.signed is not None:
-                earlier = sender.outbox._stored_answer(item.n)
+                earlier = sender.outbox.stored_answer(item.n)
             delay = _deliver(sender, item, deadline)
             result = self._note_result(sender, sender.outbox.item(item.n), delay)
         result = replace(result, is_repeat=item.is_repeat)
@@ -199,10 +199,10 @@ class Client:
         return result
 
     @_noting_remedy()
-    def dry_run(self, event: EventData, subject: str, **attributes: Unpack[_Attributes]) -> Trial:
+    def dry_run(self, event: EventData, subject: str, **attributes: Unpack[Attributes]) -> Trial:
         """Ask what :meth:`publish` would give, and change nothing. Raise ``RetryError`` in an outage."""
-        _check_attributes("dry_run", attributes)
-        outgoing = Outgoing.of(_type_name(event), subject, event, **attributes)
+        check_attributes("dry_run", attributes)
+        outgoing = Outgoing.of(type_name(event), subject, event, **attributes)
         with self._open_sender(self._timeout) as sender:
             trial = try_event(sender, outgoing)
         return replace(
@@ -295,7 +295,7 @@ class Client:
         one, because it stays in the log. Raise ``RejectError`` if the file is refused.
         An upload has no outbox: after a ``RetryError``, repeat the call, which resumes it.
         """
-        identity = self._identity._after_rotation()
+        identity = self._identity.after_rotation()
         store = EvidenceClient(
             self._url,
             identity.need("origin"),
@@ -304,8 +304,8 @@ class Client:
             patience=self._upload_patience,
             proof=self._proof,
         )
-        store._transport = self._transport
-        store._timeout = self._timeout + _RESPONSE_SECONDS
+        store.transport = self._transport
+        store.timeout = self._timeout + _RESPONSE_SECONDS
         return upload(
             store,
             File(file, name),
@@ -358,7 +358,7 @@ class Client:
             _noting_remedy(),
             Feed(self._url, proof=self._proof, transport=self._transport) as feed,
         ):
-            feed._trail = self._trail
+            feed.trail = self.trail
             self._feeds.add(feed)
             on_cancellation(feed.close)
             try:
@@ -398,34 +398,34 @@ class Client:
 
     def _open_door(self, seconds: float) -> DoorClient:
         door = DoorClient(self._url, proof=self._proof, transport=self._transport)
-        door._deadline = time.monotonic() + seconds + _RESPONSE_SECONDS
+        door.deadline = time.monotonic() + seconds + _RESPONSE_SECONDS
         return door
 
     @contextmanager
     def _open_sender(self, seconds: float) -> Iterator[PublisherClient]:
-        identity = self._identity._after_rotation()
-        sender = identity._client_with(
+        identity = self._identity.after_rotation()
+        sender = identity.client_with(
             partial(self._open_door, seconds), wait=math.ceil(self._timeout)
         )
-        sender._trusts_receipts = True
+        sender.trusts_receipts = True
         sender.sleep = pause
         with closing(sender.door):
             yield sender
 
     def _note_result(self, sender: PublisherClient, item: Item, delay: str | None) -> Result:
         """Return an item's result, and remember its position for :meth:`read`."""
-        hold = sender._held.get(item.service)
+        hold = sender.held_back.get(item.service)
         if delay is not None:
             hold = Hold(delay, delay)
-        result = result_of(item, sender.outbox._blocker_of(item), hold)
+        result = result_of(item, sender.outbox.blocker_of(item), hold)
         if isinstance(result, Recorded):
             self._written_position = max(self._written_position, result.position)
         return result
 
 
-def _check_attributes(method: str, attributes: _Attributes) -> None:
+def check_attributes(method: str, attributes: Attributes) -> None:
     """Refuse an unknown keyword, and an empty ID, which ``PublisherClient`` would replace with a random one."""
-    known = _Attributes.__optional_keys__
+    known = Attributes.__optional_keys__
     for name in attributes.keys() - known:
         message = f"{method}() got an unexpected keyword argument {name!r}; an event has {', '.join(sorted(known))}"
         raise TypeError(message)
@@ -440,7 +440,7 @@ def _check_attributes(method: str, attributes: _Attributes) -> None:
         raise FormFaultsError([fault])
 
 
-def _type_name(event: object) -> str:
+def type_name(event: object) -> str:
     """Return the type without its version, so that the event is sent as the oldest version that holds it."""
     if not isinstance(event, EventData):
         message = f"expected an event such as thidua.events.ReportSubmitted(...), given {type(event).__name__}"
@@ -453,7 +453,7 @@ def _deliver(sender: PublisherClient, item: Item, deadline: float) -> str | None
     while sender.outbox.item(item.n).is_unsent:
         sender.wait = max(0, math.ceil(deadline - time.monotonic()))
         try:
-            sender._send_once(item.service)
+            sender.send_once(item.service)
         except LockedError:
             if time.monotonic() >= deadline:
                 return _ANOTHER_WORKER

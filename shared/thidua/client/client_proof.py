@@ -120,7 +120,7 @@ def read_certificate(path: Path, key: Path | None) -> ssl.SSLContext:
     return tls
 
 
-def _trust_authority(tls: ssl.SSLContext | None, path: Path) -> ssl.SSLContext:
+def trust_authority(tls: ssl.SSLContext | None, path: Path) -> ssl.SSLContext:
     """Return a TLS context that also trusts the certificates in *path*; raise :class:`ProofFileError` on failure."""
     tls = tls or httpx.create_ssl_context()
     try:

@@ -63,7 +63,7 @@ class DoorUnreachableError(RetryError):
     )
     needs_attention = False
     seconds = 0.0
-    _denied_code: str | None = None
+    denied_code: str | None = None
 
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(
@@ -76,7 +76,7 @@ class DoorUnreachableError(RetryError):
         self.url = url
 
 
-def _unreachable(url: str, error: NoVerdictError | httpx.HTTPError) -> DoorUnreachableError:
+def unreachable_error(url: str, error: NoVerdictError | httpx.HTTPError) -> DoorUnreachableError:
     """Return the error for a request to the door that ended without a verdict."""
     if isinstance(error, httpx.HTTPError):
         unreachable = DoorUnreachableError(url, str(error) or type(error).__name__)
@@ -85,7 +85,7 @@ def _unreachable(url: str, error: NoVerdictError | httpx.HTTPError) -> DoorUnrea
     unreachable = DoorUnreachableError(url, error.reason)
     unreachable.args = (concat(f"{url}: ", error.reason),)
     unreachable.needs_attention, unreachable.seconds = error.needs_attention, error.seconds
-    unreachable._denied_code = error.denied_code
+    unreachable.denied_code = error.denied_code
     return unreachable
 
 
@@ -96,7 +96,7 @@ class DoorBusyError(RetryError):
         "Máy chủ tạm thời chưa phục vụ được; hãy gửi lại chính sự kiện này.",
         "Send the same event again later.",
     )
-    _problem: dict[str, Any] | None = None
+    problem: dict[str, Any] | None = None
 
     def __init__(self, url: str, code: str, seconds: float) -> None:
         super().__init__(f"{url}: {code}")
@@ -248,8 +248,8 @@ class DoorClient:
     """
 
     wants_signed_receipts = False
-    _clock_warning: str | None = None
-    _deadline: float | None = None
+    clock_warning: str | None = None
+    deadline: float | None = None
     """The monotonic time by which a whole series of requests must end."""
 
     def __init__(
@@ -284,7 +284,7 @@ class DoorClient:
 
     def rehearse(self, jws: str) -> Reply:
         """Submit an event as a dry run and return the response; nothing is recorded."""
-        return self._request(
+        return self.request(
             "POST",
             "/v1/events",
             _is_receipt,
@@ -301,7 +301,7 @@ class DoorClient:
         reply = self._submit(json.dumps(tokens), headers, _is_batch)
         results = reply.document.get("results", ())
         if len(results) != len(tokens):
-            raise _refusal_error(self.url, reply)
+            raise refusal_error(self.url, reply)
         if arrival_receipts := reply.document.get("arrival_receipts"):
             for result in results:
                 if result.get("status") == "pending":
@@ -313,11 +313,11 @@ class DoorClient:
 
     def head(self, kid: str, service: str) -> ChainHead:
         """Fetch the sequence number and hash of the latest event that a signing key sent to a service."""
-        reply = self._request(
+        reply = self.request(
             "GET", f"/v1/keys/{kid}/head", has_fields("heads"), params={"service": service}
         )
         if reply.status != _OK:
-            raise _refusal_error(self.url, reply)
+            raise refusal_error(self.url, reply)
         service_head = reply.document["heads"].get(service, {})
         seq = int(service_head.get("seq", 0))
         return ChainHead(seq, service_head["hash"]) if seq else ChainHead()
@@ -325,11 +325,11 @@ class DoorClient:
     def receipt(self, event_hash: str) -> Reply:
         """Fetch an event's receipt by the event's hash."""
         headers = {"prefer": "signed"} if self.wants_signed_receipts else {}
-        return self._request("GET", f"/v1/receipts/{event_hash}", _is_receipt, headers=headers)
+        return self.request("GET", f"/v1/receipts/{event_hash}", _is_receipt, headers=headers)
 
     def original_receipt(self, event_hash: str) -> Reply:
         """Fetch an event's receipt. If the event is an exact duplicate of an earlier one, fetch the earlier event's receipt instead."""
-        return self._request("GET", f"/v1/receipts/{event_hash}?original=true", _is_receipt)
+        return self.request("GET", f"/v1/receipts/{event_hash}?original=true", _is_receipt)
 
     def signed_receipt(self, event_hash: str) -> str:
         """Fetch an event's signed receipt as a JWS; raise ``NoReceiptError`` if there is none."""
@@ -341,7 +341,7 @@ class DoorClient:
                 return response.text.strip()
             read_answer(response, _is_receipt)
         except (httpx.HTTPError, NoVerdictError) as error:
-            raise _unreachable(self.url, error) from error
+            raise unreachable_error(self.url, error) from error
         if response.status_code >= _SERVER_ERROR:
             raise DoorBusyError(self.url, f"HTTP {response.status_code}", 0)
         raise NoReceiptError(event_hash)
@@ -356,7 +356,7 @@ class DoorClient:
 
     def status(self) -> dict[str, Any]:
         """Fetch the log's current position and the progress of its consumers."""
-        return self._request("GET", "/v1/status", has_fields("origin", "position")).document
+        return self.request("GET", "/v1/status", has_fields("origin", "position")).document
 
     def close(self) -> None:
         """Close the connection."""
@@ -367,21 +367,21 @@ class DoorClient:
     ) -> Reply:
         if self.wants_signed_receipts:
             headers["prefer"] += ", signed"
-        return self._request("POST", "/v1/events", is_expected, content=content, headers=headers)
+        return self.request("POST", "/v1/events", is_expected, content=content, headers=headers)
 
-    def _request(
+    def request(
         self, method: str, path: str, is_expected: Callable[[Any], bool], **options: Any
     ) -> Reply:
-        if self._deadline is not None:
-            options["timeout"] = self._deadline - monotonic()
+        if self.deadline is not None:
+            options["timeout"] = self.deadline - monotonic()
             if options["timeout"] <= 0:
                 raise DoorUnreachableError(self.url, both("hết thời gian chờ", "timed out"))
         try:
             response = self._http.request(method, path, **options)
             document = read_answer(response, is_expected)
         except (httpx.HTTPError, NoVerdictError) as error:
-            raise _unreachable(self.url, error) from error
-        self._clock_warning = wrong_clock(response)
+            raise unreachable_error(self.url, error) from error
+        self.clock_warning = wrong_clock(response)
         return Reply(response.status_code, document, parse_retry_after(response.headers))
 
 
@@ -400,12 +400,12 @@ def _is_batch(document: Any) -> bool:
     )
 
 
-def _refusal_error(url: str, reply: Reply) -> DoorBusyError:
+def refusal_error(url: str, reply: Reply) -> DoorBusyError:
     """Return the error for a refused request, with the server's explanation. Released programs catch this class."""
     code = str(reply.document.get("code") or f"HTTP {reply.status}")
     error = DoorBusyError(url, code, reply.retry_after)
     if is_problem(reply.document):
-        error._problem = reply.document
+        error.problem = reply.document
     if is_signer_fault(reply.document):
         error.remedy = problem_reason(reply.document)
     return error

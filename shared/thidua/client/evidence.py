@@ -177,12 +177,12 @@ def upload_of(path: Path, *, aud: str, unit: str, subject: str, exp: int) -> Upl
     except OSError as error:
         raise EvidenceFileError(path, error.strerror or str(error)) from None
     name = neutral_name(sha256, path.name)
-    return _upload_statement(
+    return upload_statement(
         path, name=name, size=size, hash=sha256, aud=aud, unit=unit, subject=subject, exp=exp
     )
 
 
-def _upload_statement(path: Path, *, name: str, size: int, **fields: Any) -> UploadStatement:
+def upload_statement(path: Path, *, name: str, size: int, **fields: Any) -> UploadStatement:
     if name_error := name_fault(name):
         raise EvidenceFileError(
             path, concat(both("tên tệp chưa được", "expected"), " ", name_error)

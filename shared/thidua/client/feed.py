@@ -110,7 +110,7 @@ class FeedRequestError(RejectError):
         self.remedy = both(f"{problem.get('fix_vi')}", f"{problem.get('fix_en')}")
 
 
-class _NoFeedVerdictError(FeedRequestError):
+class NoFeedVerdictError(FeedRequestError):
     """The site did not refuse the request, but waiting will not help either, as when a gateway redirects it."""
 
 
@@ -190,7 +190,7 @@ class Feed:
             base_url=self.url, auth=proof.auth, transport=transport or Transport(proof.verify)
         )
         self._polls = LongPolls(self._http)
-        self._trail = CursorTrail()
+        self.trail = CursorTrail()
 
     def __enter__(self) -> Self:
         """Return the client."""
@@ -219,7 +219,7 @@ class Feed:
         """
         after = str(after)
         if after.isdecimal():
-            self._trail.forget_after(int(after))
+            self.trail.forget_after(int(after))
         try:
             page = self._fetch_unless_lost(after, wanted, limit, wait)
         except HistoryLostError as error:
@@ -227,8 +227,8 @@ class Feed:
             with suppress(ThiduaError):
                 error.position = self._find_surviving_position(after)
             raise
-        self._trail.add(after)
-        self._trail.add(page.cursor)
+        self.trail.add(after)
+        self.trail.add(page.cursor)
         return page
 
     def _fetch_unless_lost(self, after: str, wanted: FeedFilter, limit: int, wait: int) -> FeedPage:
@@ -268,7 +268,7 @@ class Feed:
 
     def _has_followed(self, position: int) -> bool:
         """Return whether this consumer is known to have read the log as it continues after a restore to *position*."""
-        cursor = self._trail.first_after(position)
+        cursor = self.trail.first_after(position)
         if cursor is None:
             return False
         try:
@@ -294,7 +294,7 @@ class Feed:
             raise naming_certificate(unavailable, self.url, error) from error
         except NoVerdictError as error:
             if error.needs_attention:
-                raise _NoFeedVerdictError(_as_problem(self.url, error)) from None
+                raise NoFeedVerdictError(_as_problem(self.url, error)) from None
             raise FeedUnavailableError(self.url, error.reason, error.seconds) from None
         status = response.status_code
         if status == HTTPStatus.GONE:

@@ -72,7 +72,7 @@ class FeedEvent(BaseModel, Generic[DataT]):
     @classmethod
     def _parse(cls, document: Any, handler: ModelWrapValidatorHandler[Self]) -> Self:
         if isinstance(document, FeedEvent):
-            document = document._document
+            document = document._document  # noqa: SLF001 - pydantic requires the underscore
         if not isinstance(document, dict):
             return handler(document)
         units = document.get("units", ())
@@ -81,7 +81,7 @@ class FeedEvent(BaseModel, Generic[DataT]):
             "units": units.split() if isinstance(units, str) else units,
         }
         event = handler(document | parsed)
-        event._document = document
+        event._document = document  # noqa: SLF001 - pydantic requires the underscore
         return event
 
     def __reduce__(self) -> tuple[Any, ...]:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from thidua.atomic_files import replacing
 from thidua.client.access import sign_session
-from thidua.client.client_proof import ClientProof, _trust_authority, read_certificate, read_token
+from thidua.client.client_proof import ClientProof, read_certificate, read_token, trust_authority
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.outbox import Outbox
 from thidua.client.publisher_client import PublisherClient
@@ -24,7 +24,7 @@ from thidua.errors import MalformedError, RejectError
 from thidua.given_files import read_file
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
-from thidua.refusals.fact_words import _expectation
+from thidua.refusals.fact_words import expectation
 from thidua.signing import SigningKey
 from thidua.text_files import as_utf8
 
@@ -337,7 +337,7 @@ class Identity:
         if certificate is not None:
             tls = read_certificate(certificate, key)
         if "ca_file" in self.values:
-            tls = _trust_authority(tls, Path(self.values["ca_file"]).expanduser())
+            tls = trust_authority(tls, Path(self.values["ca_file"]).expanduser())
         return ClientProof(
             None if token is None else read_token(token),
             tls,
@@ -348,10 +348,10 @@ class Identity:
         """Return the credential for reading a members-only site: the configured read token, or else a session signed with the key."""
         if "read_token_file" in self.values or "key_file" not in self.values:
             return read_token(Path(self.need("read_token_file")).expanduser())
-        current = self._after_rotation()
+        current = self.after_rotation()
         return sign_session(current.need("origin"), current.need("kid"), current.key())
 
-    def _after_rotation(self) -> Identity:
+    def after_rotation(self) -> Identity:
         """Return these settings with the key that ``thidua key rotate`` has since written to their file, if any."""
         path = self.files.get("kid")
         if path is None or path != self.files.get("key_file"):
@@ -381,16 +381,16 @@ class Identity:
 
     def client(self, *, wait: int = 10) -> PublisherClient:
         """Create a publishing client from the configured outbox, key and server."""
-        return self._client_with(self.door, wait=wait)
+        return self.client_with(self.door, wait=wait)
 
-    def _client_with(self, open_door: Callable[[], DoorClient], *, wait: int) -> PublisherClient:
+    def client_with(self, open_door: Callable[[], DoorClient], *, wait: int) -> PublisherClient:
         publisher = self.publisher()
         client = PublisherClient(self.outbox(), publisher, open_door(), wait=wait)
-        client._find_successor = self._find_successor
+        client.find_successor = self.find_successor
         return client
 
-    def _find_successor(self, publisher: Publisher) -> Publisher:
-        current = self._after_rotation()
+    def find_successor(self, publisher: Publisher) -> Publisher:
+        current = self.after_rotation()
         if current is self or current.need("kid") == publisher.kid:
             return publisher
         return replace(current.publisher(), seen=publisher.seen)
@@ -412,7 +412,7 @@ def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey
     except MalformedError as error:
         if is_encrypted:
             raise WrongKeyPassphraseError(path) from None
-        raise KeyFileError(path, _expectation(error.expected, error.given)) from None
+        raise KeyFileError(path, expectation(error.expected, error.given)) from None
 
 
 def _read_first_line(path: Path) -> str:

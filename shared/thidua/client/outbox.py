@@ -224,13 +224,13 @@ class Outbox:
         document, as in :attr:`Item.paper`.
         """
         event = Outgoing(event_id, wire_type, subject, data, correction, paper or {})
-        [item] = self._queue_all([event], time, again=False)
+        [item] = self.queue_all([event], time, again=False)
         return item
 
-    def _queue_all(self, events: Sequence[Outgoing], time: datetime, *, again: bool) -> list[Item]:
+    def queue_all(self, events: Sequence[Outgoing], time: datetime, *, again: bool) -> list[Item]:
         """Store all of *events* or, if one raises an error, none. With *again*, a dropped one is queued again."""
         # Checked first, so that an invalid event does not create the outbox.
-        checked = [(event, _service_for(event), _encode_data(event)) for event in events]
+        checked = [(event, _service_for(event), encode_data(event)) for event in events]
         items = []
         with self._store.changing() as connection:
             # Under the write lock, so that a cancelled call cannot queue its event behind a later call's.
@@ -248,17 +248,17 @@ class Outbox:
                 items.append(item)
         return items
 
-    def _check_queueable(self, event: Outgoing) -> Item | None:
+    def check_queueable(self, event: Outgoing) -> Item | None:
         """Raise what :meth:`queue` would, without storing anything. Return the item that *event* repeats, if any."""
         with self._store.reading() as connection:
-            return _find_repeat(connection, event, _encode_data(event))
+            return _find_repeat(connection, event, encode_data(event))
 
-    def _event_to_send(self, event: Outgoing, now: datetime) -> tuple[Outgoing, datetime]:
+    def event_to_send(self, event: Outgoing, now: datetime) -> tuple[Outgoing, datetime]:
         """Return *event* as :meth:`_queue_all` would store it, and its time."""
         with self._store.reading() as connection:
-            return event_to_send(connection, event, _encode_data(event), now)
+            return event_to_send(connection, event, encode_data(event), now)
 
-    def _stored_answer(self, number: int) -> dict[str, Any] | None:
+    def stored_answer(self, number: int) -> dict[str, Any] | None:
         """Return an event's last answer, including a receipt that :meth:`reopen` has kept but its item hides."""
         with self._store.reading() as connection:
             [answer] = connection.execute(
@@ -268,7 +268,7 @@ class Outbox:
             return None
         return dict(json.loads(answer))
 
-    def _blocker_of(self, item: Item) -> Item | None:
+    def blocker_of(self, item: Item) -> Item | None:
         """Return the rejected event behind which *item* waits, if any."""
         if item.state in (State.QUEUED, State.SIGNED):
             for rejected in self.stuck:
@@ -276,14 +276,14 @@ class Outbox:
                     return rejected
         return None
 
-    def _is_stalled(self, service: str) -> bool:
+    def is_stalled(self, service: str) -> bool:
         """Return whether a service has left this outbox's latest events undecided, in any process."""
         with self._store.reading() as connection:
             query = "SELECT 1 FROM stalled_services WHERE service = ?"
             return connection.execute(query, (service,)).fetchone() is not None
 
-    def _set_stalled(self, service: str, *, is_stalled: bool) -> None:
-        if self._is_stalled(service) == is_stalled:
+    def set_stalled(self, service: str, *, is_stalled: bool) -> None:
+        if self.is_stalled(service) == is_stalled:
             return
         with self._store.changing() as connection:
             if is_stalled:
@@ -291,10 +291,10 @@ class Outbox:
             else:
                 connection.execute("DELETE FROM stalled_services WHERE service = ?", (service,))
 
-    def _exists(self) -> bool:
-        return self._store._exists()
+    def exists(self) -> bool:
+        return self._store.exists()
 
-    def _create(self) -> None:
+    def create(self) -> None:
         with self._store.changing():
             pass
 
@@ -490,7 +490,7 @@ def _service_for(event: Outgoing) -> str:
     return service
 
 
-def _encode_data(event: Outgoing) -> str:
+def encode_data(event: Outgoing) -> str:
     """Return the event's data as JSON; raise ``MalformedError`` if the event is too large."""
     text = json.dumps(event.data, ensure_ascii=False, separators=(",", ":"))
     attributes = (
@@ -543,7 +543,7 @@ def _find_repeated_runs(
             event = events[index]
             number = latest_about_item(connection, event, before)
             item = None if number is None else _load_item(connection, number)
-            if item is None or not _has_content(item, event, _encode_data(event)):
+            if item is None or not _has_content(item, event, encode_data(event)):
                 break
             found[index], before = item, item.n
         else:

@@ -130,7 +130,7 @@ class OutboxStore:
         except OSError as error:
             raise JournalUnwritableError(self.path, os_reason(error)) from None
 
-    def _exists(self) -> bool:
+    def exists(self) -> bool:
         # From Python 3.14 on, Path.exists() takes a folder that this account cannot read for an empty one.
         try:
             self.path.stat()
@@ -139,7 +139,7 @@ class OutboxStore:
         return True
 
     def _is_database_created(self) -> bool:
-        exists = self._exists()
+        exists = self.exists()
         if exists and not self._created:
             with closing(_connect_to_sqlite(self.path)) as connection:
                 [version] = connection.execute("PRAGMA user_version").fetchone()

@@ -170,11 +170,11 @@ class PublisherClient:
     """The checkpoint that this client gave the publisher, as opposed to one that the calling program set."""
     _next_checkpoint: Checkpoint | None = field(default=None, init=False, repr=False)
     """The latest checkpoint, which replaces the stored one once an event has named that."""
-    _trusts_receipts: bool = field(default=False, init=False, repr=False)
+    trusts_receipts: bool = field(default=False, init=False, repr=False)
     """Whether a repeated event keeps its receipt while the log cannot be asked. A flush still finds a lost event."""
-    _held: dict[str, Hold] = field(default_factory=dict, init=False, repr=False)
+    held_back: dict[str, Hold] = field(default_factory=dict, init=False, repr=False)
     """The reason for which the latest attempt left each service's events unsent."""
-    _find_successor: Callable[[Publisher], Publisher] | None = field(
+    find_successor: Callable[[Publisher], Publisher] | None = field(
         default=None, init=False, repr=False
     )
     """A function that returns the signer with the current key, which another process may have rotated."""
@@ -226,9 +226,9 @@ class PublisherClient:
         with suppress(
             RetryError
         ):  # The event stays queued: another process is sending, or the door does not answer.
-            self._send_once(item.service)
+            self.send_once(item.service)
         item = replace(self.outbox.item(item.n), is_repeat=item.is_repeat)
-        if (blocker := self.outbox._blocker_of(item)) is not None:
+        if (blocker := self.outbox.blocker_of(item)) is not None:
             return replace(item, blocked_by=blocker.id)
         return item
 
@@ -260,12 +260,12 @@ class PublisherClient:
         )
         if check:
             event.check()
-        [item] = self._queue_all([event], again=again)
+        [item] = self.queue_all([event], again=again)
         return item
 
-    def _queue_all(self, events: Sequence[Outgoing], *, again: bool = True) -> list[Item]:
+    def queue_all(self, events: Sequence[Outgoing], *, again: bool = True) -> list[Item]:
         """Queue all of the validated *events*, or raise an error and queue none. With *again*, a dropped one is queued again."""
-        items = self.outbox._queue_all(events, self.now(), again=again)
+        items = self.outbox.queue_all(events, self.now(), again=again)
         return [replace(self.confirmed(item), is_repeat=item.is_repeat) for item in items]
 
     def confirmed(self, item: Item) -> Item:
@@ -296,7 +296,7 @@ class PublisherClient:
         try:
             log_head = self.door.head(kid, service)
         except RetryError:
-            return self._trusts_receipts
+            return self.trusts_receipts
         return (
             self._signed_events_since_known_chain_head(self.outbox.head(kid, service), log_head)
             is not None
@@ -331,7 +331,7 @@ class PublisherClient:
         return Flushed(
             tuple(item for item in items if item.state in IN_LOG),
             tuple(self.outbox.unsent),
-            {service: hold.summary for service, hold in self._held.items()},
+            {service: hold.summary for service, hold in self.held_back.items()},
             {service: message_of(error) for service, error in errors.items()},
         )
 
@@ -347,8 +347,8 @@ class PublisherClient:
                     if self.clock() >= deadline:
                         raise
                 self.sleep(_LOCK_POLL_SECONDS)
-            if self._find_successor is not None:
-                self.publisher = self._find_successor(self.publisher)
+            if self.find_successor is not None:
+                self.publisher = self.find_successor(self.publisher)
             yield
 
     def _requeue_lost_events(self, *, adopt: bool) -> dict[str, ThiduaError]:
@@ -379,10 +379,10 @@ class PublisherClient:
         ):
             self._confirmed_chains.clear()
             self.outbox.lost(kid, service, log_head)
-        elif self._fetch_receipt(known.hash) is None:
+        elif self.fetch_receipt(known.hash) is None:
             raise ForkedError(kid, service, known, log_head)
 
-    def _send_once(self, service: str) -> None:
+    def send_once(self, service: str) -> None:
         """Send the unsent events and wait for *service* to decide; raise ``LockedError`` if another process is sending."""
         now = self.clock()
         with self._sending(now):
@@ -408,7 +408,7 @@ class PublisherClient:
         decision_deadline = progress.started + self.wait
         while True:
             settled += progress.settled
-            self._held = progress.held
+            self.held_back = progress.held
             if progress.settled:
                 backoff = pauses(self.chance, self.longest_pause)
                 decision_deadline = progress.started + self.wait
@@ -435,13 +435,13 @@ class PublisherClient:
                 for service in services:
                     reply = self.door.receipt(progress.pending[service])
                     if reply.in_log or not (reply.is_pending or reply.is_retryable):
-                        self.outbox._set_stalled(service, is_stalled=False)
+                        self.outbox.set_stalled(service, is_stalled=False)
                         return True
         return False
 
     def _seconds_to_wait(self, service: str) -> int:
         """Return how long other services' events wait for this one. Each has a share, so that all get their turn."""
-        if self.outbox._is_stalled(service):
+        if self.outbox.is_stalled(service):
             return 0
         return math.ceil(self.wait / len(SERVICES))
 
@@ -472,21 +472,21 @@ class PublisherClient:
                 self._apply_replies(progress, versions, replies)
             except DoorUnreachableError as error:
                 for waiting in self.outbox.services:
-                    progress.block_service(waiting, self._hold_for(error))
+                    progress.block_service(waiting, self.hold_for(error))
             except DoorBusyError as error:
-                progress.block_service(service, self._hold_for(error))
+                progress.block_service(service, self.hold_for(error))
         for item in self.outbox.stuck:
             progress.block_service(item.service, hold_of(item.answer or {}, retry=False))
         return progress
 
-    def _hold_for(self, error: DoorUnreachableError | DoorBusyError) -> Hold:
+    def hold_for(self, error: DoorUnreachableError | DoorBusyError) -> Hold:
         """Return what a failed request means for the unsent events."""
         if isinstance(error, DoorUnreachableError):
             message = message_of(error)
             return Hold(
-                message, message, error._denied_code, not error.needs_attention, error.seconds
+                message, message, error.denied_code, not error.needs_attention, error.seconds
             )
-        refusal = error._problem
+        refusal = error.problem
         if refusal is None:
             return busy_hold(error.code, error.seconds)
         if error.code == Code.SIGN_IN_REQUIRED:
@@ -510,7 +510,7 @@ class PublisherClient:
             try:
                 self._sync_chain_with_log(progress, service, adopt=True)
             except (DoorUnreachableError, DoorBusyError) as error:
-                progress.block_service(service, self._hold_for(error))
+                progress.block_service(service, self.hold_for(error))
 
     def _sign(self, run: list[Item]) -> list[Version]:
         """Sign a batch of events, and replace the stored checkpoint once one of them names it."""
@@ -566,7 +566,7 @@ class PublisherClient:
         service = versions[0].service
         # A service that decided a part of the batch is only slow, and keeps its turn.
         is_stalled = not entered and any(reply.is_pending for reply in replies)
-        self.outbox._set_stalled(service, is_stalled=is_stalled)
+        self.outbox.set_stalled(service, is_stalled=is_stalled)
         for version, reply in zip(versions, replies, strict=True):
             if reply.is_pending:
                 if is_stalled:
@@ -584,7 +584,7 @@ class PublisherClient:
         """Return the receipt of a logged event that the door turns away, such as its own key's replacement; otherwise return *reply*."""
         if reply.in_log or reply.document.get("code") != Code.KEY_EXPIRED:
             return reply
-        receipt = self._fetch_receipt(version.hash)
+        receipt = self.fetch_receipt(version.hash)
         return reply if receipt is None else replace(reply, document=receipt)
 
     def _original_receipt_if_duplicate(
@@ -615,14 +615,14 @@ class PublisherClient:
         known, log_head = self.outbox.head(kid, service), self.door.head(kid, service)
         entered = self._signed_events_since_known_chain_head(known, log_head)
         if entered:
-            self.outbox._set_stalled(service, is_stalled=False)
+            self.outbox.set_stalled(service, is_stalled=False)
         if entered is not None:
             progress.settled += self.outbox.confirm(kid, service)
             for version in entered:
                 item = self.outbox.item(version.n)
                 if item.signed == version and item.state is State.SIGNED:
                     break  # When resent, this and later events get their existing receipts.
-                receipt = self._fetch_receipt(version.hash)
+                receipt = self.fetch_receipt(version.hash)
                 if receipt is None:
                     raise DoorBusyError(self.door.url, str(Code.RECEIPT_UNKNOWN), 0)
                 self.outbox.settle([(version.hash, receipt)])
@@ -634,7 +634,7 @@ class PublisherClient:
         ):
             self.outbox.lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
-            if known.seq and self._fetch_receipt(known.hash) is None:
+            if known.seq and self.fetch_receipt(known.hash) is None:
                 self.outbox.lost(kid, service, ChainHead())
             self.outbox.adopt(kid, service, log_head)
         else:
@@ -647,14 +647,14 @@ class PublisherClient:
             return False
         if version.kid == kid and version.seq > self.outbox.head(kid, item.service).seq:
             return False
-        receipt = self._fetch_receipt(version.hash)
+        receipt = self.fetch_receipt(version.hash)
         if receipt is None:
             return False
         self.outbox.settle([(version.hash, receipt)])
         progress.settled.append(item.n)
         return True
 
-    def _fetch_receipt(self, event_hash: str) -> dict[str, Any] | None:
+    def fetch_receipt(self, event_hash: str) -> dict[str, Any] | None:
         """Fetch an event's receipt, or ``None`` if it is not in the log. Raise ``DoorBusyError`` if that is unknown."""
         reply = self.door.receipt(event_hash)
         if reply.status >= 500:  # noqa: PLR2004 - server error

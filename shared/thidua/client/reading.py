@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 
 from thidua.client.answers import has_fields
-from thidua.client.door_client import _refusal_error
+from thidua.client.door_client import refusal_error
 from thidua.client.holds import is_signer_fault
 from thidua.client.identity import SettingValueError
 from thidua.errors import RejectError, RetryError
@@ -89,13 +89,13 @@ def fetch_document(door: DoorClient, path: str, query: Mapping[str, str | int]) 
             "path", both("đường dẫn trả về JSON", "a route that answers with JSON"), path
         )
     if _WITHOUT_DATA.fullmatch(url.path):
-        reply = door._request("GET", str(url), has_fields())
+        reply = door.request("GET", str(url), has_fields())
         # These answers share no field, so only a known route can show that no gateway answers for the site.
         door.status()
     else:
-        reply = door._request("GET", str(url), has_fields("data"))
+        reply = door.request("GET", str(url), has_fields("data"))
     if httpx.codes.is_success(reply.status):
         return reply.document
     if reply.is_retryable and not is_signer_fault(reply.document):
-        raise _refusal_error(door.url, reply)
+        raise refusal_error(door.url, reply)
     raise ReadError(path, reply.document)

@@ -92,7 +92,7 @@ class ReceiptFileError(RejectError):
 
     def __init__(self, path: Path, fault: str) -> None:
         super().__init__(concat(f"{path}: ", both("không đọc được", "cannot be read"), ": ", fault))
-        self._fault = fault
+        self.fault = fault
 
 
 @dataclass(slots=True)
@@ -171,7 +171,7 @@ def _read_found_files(paths: Iterable[Path], unused: dict[Path, str]) -> list[by
         try:
             lines += _read_lines(path)
         except ReceiptFileError as error:
-            unused[path] = error._fault
+            unused[path] = error.fault
     return lines
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, Literal
 
-from thidua.client.door_client import DoorBusyError, DoorUnreachableError, _refusal_error
+from thidua.client.door_client import DoorBusyError, DoorUnreachableError, refusal_error
 from thidua.client.holds import is_signer_fault, problem_reason
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.results import earlier_refusal_reason
@@ -62,14 +62,14 @@ class Trial:
 def try_event(client: PublisherClient, event: Outgoing) -> Trial:
     """Validate an event and ask the server about it. Raise what ``publish`` would, or ``RetryError`` in an outage."""
     event.check()
-    earlier = client.outbox._check_queueable(event)
+    earlier = client.outbox.check_queueable(event)
     not_checked = [_LATER_CHANGES]
     if client.outbox.services:
         not_checked.append(_WAITING_EVENTS)
     try:
         reply = _ask_server(client, event)
     except (DoorBusyError, DoorUnreachableError) as error:
-        hold = client._hold_for(error)
+        hold = client.hold_for(error)
         if hold.signer_fault is None:
             raise
         return Trial("would-be-refused", tuple(not_checked), hold.signer_fault, hold.reason)
@@ -78,11 +78,11 @@ def try_event(client: PublisherClient, event: Outgoing) -> Trial:
         return Trial("valid-locally", (_RULES, *not_checked), reason=_OLD_SERVER)
     # A real send repeats the first decision, unless the log has lost it.
     if earlier is not None and earlier.state in IN_LOG:
-        receipt = client._fetch_receipt(str(earlier.event_hash))
+        receipt = client.fetch_receipt(str(earlier.event_hash))
         if receipt is not None:
             return _trial_of_repeat(receipt)
     if reply.is_retryable and reply.outcome != "refused" and not is_signer_fault(reply.document):
-        raise _refusal_error(client.door.url, reply)
+        raise refusal_error(client.door.url, reply)
     if code == Code.DUPLICATE_ID:
         not_checked.append(_SAME_CONTENT)
     return _trial_of(reply.document, not_checked)
@@ -104,7 +104,7 @@ def _trial_of_repeat(receipt: dict[str, Any]) -> Trial:
 def _ask_server(client: PublisherClient, event: Outgoing) -> Reply:
     """Send the trial, and repeat it if another worker's event has moved the key's chain in the meantime."""
     service = CONTRACTS[event.type].service
-    event, time = client.outbox._event_to_send(event, client.now())
+    event, time = client.outbox.event_to_send(event, client.now())
     for _ in range(_ATTEMPTS):
         head = client.door.head(client.publisher.kid, service)
         signer = replace(client.publisher, heads={service: head})

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any
 from pydantic import ValidationError
 
 from thidua.client.call import stop_if_cancelled
-from thidua.client.evidence import EvidenceFileError, _upload_statement, sha256_of
+from thidua.client.evidence import EvidenceFileError, sha256_of, upload_statement
 from thidua.client.neutral_names import neutral_name
-from thidua.client.uploads import NotTakenError, _read_pieces, _read_range
+from thidua.client.uploads import NotTakenError, read_pieces, read_range
 from thidua.client.validation import FormFaultsError, faults_in
 from thidua.contracts.base import EvidenceV3
 from thidua.errors import RetryError
@@ -50,7 +50,7 @@ class File:
             self.label = Path(name)
             self.size = len(content)
             self.sha256 = hashlib.sha256(content).hexdigest()
-            self.read = partial(_read_pieces, io.BytesIO(content), label=self.label)
+            self.read = partial(read_pieces, io.BytesIO(content), label=self.label)
         else:
             self.label = Path(source)
             try:
@@ -58,7 +58,7 @@ class File:
                 self.sha256 = sha256_of(self.label)
             except OSError as error:
                 raise EvidenceFileError(self.label, os_reason(error)) from None
-            self.read = partial(_read_range, self.label)
+            self.read = partial(read_range, self.label)
         self.name = unicodedata.normalize("NFC", name or neutral_name(self.sha256, self.label.name))
 
 
@@ -72,7 +72,7 @@ def upload(
     wait: float,
 ) -> EvidenceV3:
     """Upload *file*, and return its citation once the log lists it. Raise ``RejectError`` or ``RetryError`` otherwise."""
-    statement = _upload_statement(
+    statement = upload_statement(
         file.label,
         name=file.name,
         size=file.size,
@@ -83,7 +83,7 @@ def upload(
         exp=0,
     )
     cited = _citation(file, criterion)
-    status = store._put(statement, file.read, wait, lambda *_: stop_if_cancelled())
+    status = store.put_pieces(statement, file.read, wait, lambda *_: stop_if_cancelled())
     if status["state"] == "recorded":
         return cited
     if refusal := _refusal_in(status, subject):

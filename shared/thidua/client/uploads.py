@@ -14,7 +14,7 @@ import httpx
 from thidua.client.answers import NoVerdictError, has_fields, read_answer
 from thidua.client.call import pause
 from thidua.client.client_proof import ClientProof
-from thidua.client.door_client import DoorUnreachableError, _unreachable
+from thidua.client.door_client import DoorUnreachableError, unreachable_error
 from thidua.client.evidence import (
     CHUNK,
     DownloadStatement,
@@ -87,8 +87,8 @@ class EvidenceClient:
     """A callback that receives the reason for a stall, once per stall."""
     proof: ClientProof = field(default_factory=ClientProof)
     """The client credentials that the operator requires in addition to the signed statement."""
-    _transport: httpx.BaseTransport | None = field(default=None, init=False, repr=False)
-    _timeout: float = field(default=60.0, init=False, repr=False)
+    transport: httpx.BaseTransport | None = field(default=None, init=False, repr=False)
+    timeout: float = field(default=60.0, init=False, repr=False)
     """The seconds for which a request of an upload may be silent."""
 
     def put(
@@ -106,9 +106,9 @@ class EvidenceClient:
         Raises :class:`NotTakenError` if the server rejects the file.
         """
         statement = upload_of(path, aud=self.origin, unit=unit, subject=subject, exp=0)
-        return self._put(statement, partial(_read_range, path), wait, on_progress)
+        return self.put_pieces(statement, partial(read_range, path), wait, on_progress)
 
-    def _put(
+    def put_pieces(
         self,
         statement: UploadStatement,
         read: _ReadRange,
@@ -116,7 +116,7 @@ class EvidenceClient:
         on_progress: Callable[[int, int], None],
     ) -> dict[str, Any]:
         deadline = time.monotonic() + self.patience
-        with _connect(self.url, self.proof, self._timeout, self._transport) as http:
+        with _connect(self.url, self.proof, self.timeout, self.transport) as http:
             while True:
                 created = self._request_with_retries(
                     http, statement, "POST", UPLOADS, {"upload-length": str(statement.size)}
@@ -166,7 +166,7 @@ class EvidenceClient:
                 # A response to HEAD has no body to show whose it is, or why access was denied.
                 _require_store(http)
         except (httpx.HTTPError, NoVerdictError) as error:
-            raise _unreachable(url, error) from error
+            raise unreachable_error(url, error) from error
         if status not in (HTTPStatus.OK, HTTPStatus.NOT_FOUND):
             raise DoorUnreachableError(url, f"HTTP {status}")
         return status == HTTPStatus.OK
@@ -199,7 +199,7 @@ class EvidenceClient:
                     )
                     raise EvidenceFileError(path, damaged)
         except (httpx.HTTPError, NoVerdictError) as error:
-            raise _unreachable(self.url, error) from error
+            raise unreachable_error(self.url, error) from error
 
     def delete(self, sha256: str) -> None:
         """
@@ -275,7 +275,7 @@ class EvidenceClient:
                     is_reported = True
 
     def _pause_or_give_up(self, error: httpx.HTTPError | NoVerdictError, since: float) -> None:
-        unreachable = _unreachable(self.url, error)
+        unreachable = unreachable_error(self.url, error)
         if unreachable.needs_attention or time.monotonic() - since > self.patience:
             raise unreachable from error
         pause(1.0)
@@ -349,15 +349,15 @@ def _save_download(response: httpx.Response, sha256: str, path: Path) -> str:
     return digest.hexdigest()
 
 
-def _read_range(path: Path, offset: int, size: int) -> Iterator[bytes]:
+def read_range(path: Path, offset: int, size: int) -> Iterator[bytes]:
     try:
         with path.open("rb") as file:
-            yield from _read_pieces(file, offset, size, path)
+            yield from read_pieces(file, offset, size, path)
     except OSError as error:
         raise EvidenceFileError(path, os_reason(error)) from None
 
 
-def _read_pieces(file: BinaryIO, offset: int, size: int, label: Path) -> Iterator[bytes]:
+def read_pieces(file: BinaryIO, offset: int, size: int, label: Path) -> Iterator[bytes]:
     """Yield a range in small pieces, because each is one write, and one write has one deadline however slow the line."""
     file.seek(offset)
     while size > 0:

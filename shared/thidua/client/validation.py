@@ -66,9 +66,9 @@ class FormFault:
 
     def __str__(self) -> str:
         """Return the error as one line, Vietnamese first."""
-        return str(self._message())
+        return str(self.message())
 
-    def _message(self) -> str:
+    def message(self) -> str:
         return concat(f"{self.path or '/'}: ", both(self.vi, self.en), f" ({self.given})")
 
 
@@ -84,7 +84,7 @@ class FormFaultsError(RejectError):
     )
 
     def __init__(self, faults: list[FormFault]) -> None:
-        super().__init__(join("\n", (fault._message() for fault in faults)))
+        super().__init__(join("\n", (fault.message() for fault in faults)))
         self.faults = faults
 
 

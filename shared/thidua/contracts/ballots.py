@@ -109,7 +109,7 @@ class BallotEventWithdrawn(Withdrawal):
     )
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="rút lại sự kiện về hội nghị, bình xét, khen thưởng",
             vi="{who} rút lại sự kiện “{event}”: {reason}",

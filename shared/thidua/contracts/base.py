@@ -58,7 +58,7 @@ Text = Annotated[str, StringConstraints(min_length=1, max_length=8000)]
 Reason = Annotated[str, StringConstraints(min_length=5, max_length=2000)]
 LegalBasis = Annotated[str, StringConstraints(min_length=1, max_length=300)]
 """A citation of the decision or article that authorises an action, such as ``QĐ 34/QĐ-BVHTTDL 07/01/2021``."""
-_EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
+EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
 Sha256 = Annotated[str, StringConstraints(pattern=r"^[0-9a-f]{64}$")]
 Commitment = Annotated[str, StringConstraints(pattern=r"^[0-9a-f]{64}$")]
 """Salted hash commitment to a person's name (``thidua.client.personal_data.commit``); the log never stores the name."""
@@ -302,7 +302,7 @@ class EventData(Value):
             )
 
     @classmethod
-    def _about(cls) -> About | None:
+    def describe_type(cls) -> About | None:
         """Return the type's words, remedy and form hints. As a method, it can name classes that are defined later."""
         return None
 

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def _declaration(kind: type[EventData]) -> About:
-    about = kind._about() or (event_of(kind.TYPE) or kind)._about()
+    about = kind.describe_type() or (event_of(kind.TYPE) or kind).describe_type()
     if about is None:
         raise TypeError(f"{kind.__name__} needs the class method _about(); see CONTRIBUTING.md")
     return about

@@ -97,7 +97,7 @@ class FormError(Exception):
 
 
 @cache
-def _validator_for_type(data: type[EventData]) -> SchemaValidator:
+def validator_for_type(data: type[EventData]) -> SchemaValidator:
     """Return a validator that parses the envelope and data of one event type in a single pass."""
     model = create_model(
         f"{data.__name__}Envelope",
@@ -128,7 +128,7 @@ def type_of(payload: bytes) -> str:
 def _validator_for_payload(payload: bytes) -> SchemaValidator | None:
     """Return the validator for a payload's event type, or ``None`` if the type is unknown."""
     contract = CONTRACTS.get(type_of(payload))
-    return None if contract is None else _validator_for_type(contract.data)
+    return None if contract is None else validator_for_type(contract.data)
 
 
 def read_envelope(payload: bytes) -> Envelope:
@@ -239,7 +239,7 @@ def _validate_envelope_then_data(payload: bytes) -> Envelope:
     errors = [] if subject_fits(plain.subject, scope) else [("/subject", scope.value)]
     envelope = plain
     try:
-        envelope = _validator_for_type(contract.data).validate_json(payload)
+        envelope = validator_for_type(contract.data).validate_json(payload)
     except ValidationError as error:
         details = error.errors(include_url=False, include_context=False, include_input=False)
         errors += [(_error_path(detail["loc"]), detail["type"]) for detail in details]

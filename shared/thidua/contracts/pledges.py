@@ -48,7 +48,7 @@ class PledgeEventWithdrawn(Withdrawal):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="rút lại nội dung về giao ước, phong trào",
             vi="{who} rút lại “{event}”: {reason}",

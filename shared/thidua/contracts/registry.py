@@ -71,7 +71,7 @@ def _build_contract(data: type[EventData]) -> Contract:
     return Contract(data.TYPE, service, data)
 
 
-def _event_type_versions(data: type[EventData]) -> tuple[type[EventData], ...]:
+def event_type_versions(data: type[EventData]) -> tuple[type[EventData], ...]:
     """Return the event class *data* and the classes of all earlier versions of its event type, oldest first."""
     return tuple(cls for cls in reversed(data.__mro__) if "TYPE" in vars(cls))
 
@@ -88,20 +88,20 @@ _EVENTS: Final[tuple[type[EventData], ...]] = tuple(
 CONTRACTS: Final[dict[str, Contract]] = {
     version.TYPE: _build_contract(version)
     for data in _EVENTS
-    for version in _event_type_versions(data)
+    for version in event_type_versions(data)
 }
 """All event types by wire name, including earlier versions, each with its own schema."""
 if _unlisted := _wire_type_classes(EventData) - {contract.data for contract in CONTRACTS.values()}:
     _msg = f"event types missing from the union at the end of their module: {', '.join(map(str, _unlisted))}"
     raise TypeError(_msg)
 _NEWEST: Final[dict[type[EventData], type[EventData]]] = {
-    former: data for data in _EVENTS for former in _event_type_versions(data)[:-1]
+    former: data for data in _EVENTS for former in event_type_versions(data)[:-1]
 }
 
 
 def wire_names(*events: type[EventData]) -> frozenset[str]:
     """Return the type names used in serialised events for the classes *events* and for their earlier versions."""
-    return frozenset(version.TYPE for data in events for version in _event_type_versions(data))
+    return frozenset(version.TYPE for data in events for version in event_type_versions(data))
 
 
 def event_of(wire_type: str) -> type[EventData] | None:
@@ -128,7 +128,7 @@ def parse_oldest(event: type[EventData], payload: bytes) -> EventData:
     The oldest version is accepted by the most versions of the decision rules. Raise
     ``pydantic.ValidationError`` if no version fits.
     """
-    *former, newest = (CONTRACTS[version.TYPE] for version in _event_type_versions(event))
+    *former, newest = (CONTRACTS[version.TYPE] for version in event_type_versions(event))
     for contract in former:
         with suppress(ValidationError):
             return contract.parse(payload)
@@ -138,7 +138,7 @@ def parse_oldest(event: type[EventData], payload: bytes) -> EventData:
 def in_oldest(data: EventData) -> EventData:
     """Convert *data* to the oldest version of its event type that can represent it."""
     text = data.model_dump_json()
-    for kind in _event_type_versions(type(data))[:-1]:
+    for kind in event_type_versions(type(data))[:-1]:
         with suppress(ValidationError):
             return kind.model_validate_json(text)
     return data
@@ -150,7 +150,7 @@ def taken_by(data: EventData, version: int) -> EventData:
 
     The argument *version* is the version of the decision rules.
     """
-    kind = next(cls for cls in reversed(_event_type_versions(type(data))) if version >= cls.SINCE)
+    kind = next(cls for cls in reversed(event_type_versions(type(data))) if version >= cls.SINCE)
     if kind is type(data):
         return data
     return data.to_former(kind)

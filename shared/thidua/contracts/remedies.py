@@ -38,13 +38,13 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
 """The remedy of each event type, keyed by the class of its newest version."""
 
 
-def _withdrawing_service(kind: type[EventData]) -> str | None:
+def withdrawing_service(kind: type[EventData]) -> str | None:
     """Return the service that withdraws events of a type. The units service keeps the whole registry."""
     return "units" if kind.SCOPE is Scope.REGISTRY else service_of(kind.TYPE)
 
 
 _WITHDRAWABLE: Final = {
-    (_withdrawing_service(kind), kind.SCOPE, kind.word()): kind
+    (withdrawing_service(kind), kind.SCOPE, kind.word()): kind
     for kind, remedy in REMEDIES.items()
     if isinstance(remedy, Remedy) and remedy.withdrawn_by
 }

@@ -155,7 +155,7 @@ class RegistryEventWithdrawn(Withdrawal, RegistryEvent):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="rút lại nội dung trong danh mục",
             vi="{who} rút lại “{event}”: {reason}",
@@ -187,7 +187,7 @@ class CycleEventWithdrawn(Withdrawal):
     )
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="rút lại sự kiện của năm thi đua",
             vi="{who} rút lại “{event}”: {reason}",

@@ -108,7 +108,7 @@ class DecidedBatch(Generic[S]):
     links: dict[str, list[str]] = field(default_factory=dict)
     ids: set[str] = field(default_factory=set)
     unused_ids: list[str] = field(default_factory=list)
-    _is_trial: bool = False
+    is_trial: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,7 +162,7 @@ class BatchDecider(Generic[S]):
         self.signer = signer
         self.judge = self.state.fold.judge
         self._spki = signer.key.verifying_key.spki
-        self._earliest_ms: Callable[[str], int] = lambda _subject: 0
+        self.earliest_ms: Callable[[str], int] = lambda _subject: 0
         """The earliest time that the log allows in a subject. In a sandbox it can be after an event's cause."""
 
     def decide(self, items: Sequence[ReadItem]) -> DecidedBatch[S]:
@@ -181,7 +181,7 @@ class BatchDecider(Generic[S]):
                 )
         return batch
 
-    def _turn_away(self, read: ReadItem, refusal: Refused) -> DecidedBatch[S]:
+    def turn_away(self, read: ReadItem, refusal: Refused) -> DecidedBatch[S]:
         """Return a batch that consumes one inbox entry without logging anything, and tells its sender why."""
         batch: DecidedBatch[S] = DecidedBatch(self.state.fold.branch())
         if (event := read.event) is not None:
@@ -204,7 +204,7 @@ class BatchDecider(Generic[S]):
             return
         links = {kid: list(hashes) for kid, hashes in batch.links.items()}
         trial: DecidedBatch[S] = DecidedBatch(
-            batch.fold.branch(), links=links, ids=set(batch.ids), _is_trial=True
+            batch.fold.branch(), links=links, ids=set(batch.ids), is_trial=True
         )
         self._decide_on_event(trial, read)
         by = self._service_and_version_label(batch)
@@ -422,17 +422,17 @@ class BatchDecider(Generic[S]):
         msg = f"{self._service_and_version_label(batch)} still owes events for {subject} after {DUE_ROUNDS} rounds"
         raise RuntimeError(msg)
 
-    def _find_kid(self, fold: Folded[S]) -> str | None:
+    def find_kid(self, fold: Folded[S]) -> str | None:
         """Return the name of the service's key, or ``None`` if it is not registered yet."""
         keys = fold.registry(fold.root_authority).keys
         return find_service_kid(keys, self.signer.service, self._spki)
 
     def _require_kid(self, batch: DecidedBatch[S]) -> str:
         """Return the name under which the service signs. Raise if the archive would reject its signature."""
-        kid = self._find_kid(batch.fold)
+        kid = self.find_kid(batch.fold)
         if kid is None:
             # Nothing that a dry run signs is kept, so it need not wait.
-            if batch._is_trial:
+            if batch.is_trial:
                 return self.signer.kid
             raise ServiceKeyUnregisteredError(self.signer.service)
         if is_revoked(batch.fold.registry(batch.fold.root_authority).keys.get(kid)):
@@ -448,7 +448,7 @@ class BatchDecider(Generic[S]):
     ) -> None:
         kid = self._require_kid(batch)
         for ordinal, derived in enumerate(derived_events):
-            rx_ms = max(to_ms(rx), self._earliest_ms(derived.subject))
+            rx_ms = max(to_ms(rx), self.earliest_ms(derived.subject))
             cause = derived.cause or judged_hash
             head = ChainHead(*self._chain_head(batch, kid))
             payload = derived_payload(

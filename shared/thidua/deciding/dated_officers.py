@@ -37,7 +37,7 @@ def with_promotions(frame: Frame, version: int) -> Frame:
             deputies[step.unit] = False
             steps.append(("deputy", replace(step, status="ended", ended_on=step.day)))
         steps.append((office, step))
-    return frame if len(steps) == len(frame.appointments) else frame._with_only(steps)
+    return frame if len(steps) == len(frame.appointments) else frame.with_only(steps)
 
 
 def has_later_steps(frame: Frame, day: date) -> bool:
@@ -60,7 +60,7 @@ def steps_until(
     first officers count from its beginning, whenever they were named and recognised.
     """
     seats = {"chair": 1, "deputy": deputies}
-    kept = frame._with_only(())
+    kept = frame.with_only(())
     namings: Counter[str] = Counter()
     is_undated: dict[tuple[str, str], bool] = {}
     is_named: dict[tuple[str, str], bool] = {}
@@ -68,7 +68,7 @@ def steps_until(
     has_skipped = False
     for office, step in frame.appointments:
         term = (office, step.unit)
-        if step._is_naming:
+        if step.is_naming:
             namings[office] += 1
             is_undated[term] = keeps_first and not has_changed and namings[office] <= seats[office]
             taken = _count_holders(with_promotions(kept, version), office, members)
@@ -76,7 +76,7 @@ def steps_until(
         is_due = step.day is None or step.day <= day
         is_due = is_due or (is_undated.get(term, False) and step.ended_on is None)
         if is_due and is_named.get(term, True):
-            kept = kept._with_officer(office, step)
+            kept = kept.with_officer(office, step)
         else:
             has_skipped = True
             is_named[term] = False

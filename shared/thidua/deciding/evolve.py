@@ -93,7 +93,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
         ):
             return _undo_officer_status_change(frame, office, unit, "elected", event)
         case b.OfficerElectionRedated() as moved if moved.for_year == frame.year:
-            return frame._with_only(
+            return frame.with_only(
                 (office, replace(step, day=moved.elected_on) if step.by == moved.election else step)
                 for office, step in frame.appointments
             )
@@ -119,7 +119,7 @@ def _after_officer_decision(frame: Frame, decision: OfficerDecision, event: Even
         if (office, old.unit, old.status) == (decision.office, officer.unit, officer.status):
             steps[index] = (office, replace(old, ended_on=officer.ended_on, day=officer.day))
             break
-    return frame._with_only(steps)
+    return frame.with_only(steps)
 
 
 def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
@@ -128,7 +128,7 @@ def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
 
     If another unit was already deputy, that unit is kept in the list of additional deputies (``further``).
     """
-    return frame._with_officer(office, officer)
+    return frame.with_officer(office, officer)
 
 
 def _undo_officer_status_change(
@@ -148,9 +148,9 @@ def _undo_officer_status_change(
     matches = [index for index in own if frame.appointments[index][1].status == status]
     if not matches:
         return frame
-    if frame.appointments[matches[-1]][1]._is_naming:
+    if frame.appointments[matches[-1]][1].is_naming:
         frame = replace(frame, undone=(*frame.undone, (office, unit, event.hash)))
-    return frame._with_only(
+    return frame.with_only(
         step
         for index, step in enumerate(frame.appointments)
         if index < matches[-1] or index not in own
@@ -376,7 +376,7 @@ def _with_updated_units(registry: Registry, *units: Unit) -> Registry:
 
 
 def _add_honours(registry: Registry, data: u.HonoursDecidedV2) -> Registry:
-    rules, past = registry._honour_rules_of(data.unit, data.year), registry.past_honours
+    rules, past = registry.honour_rules_of(data.unit, data.year), registry.past_honours
     registry = replace(
         registry,
         honour_roots=registry.honour_roots | {data.root},

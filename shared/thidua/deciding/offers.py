@@ -70,9 +70,7 @@ def offers(
     accepted: dict[tuple[object, ...], Offer] = {}
     for candidate in judge.offers(view, subject, source, rx):
         identity = _action_identity_key(candidate)
-        if identity in accepted or not (
-            tried := _try_candidate(judge, view, candidate, source, rx)
-        ):
+        if identity in accepted or not (tried := try_candidate(judge, view, candidate, source, rx)):
             continue
         offer, refusal = tried
         if refusal is None:
@@ -80,7 +78,7 @@ def offers(
     return tuple(accepted.values())
 
 
-def _try_candidate(
+def try_candidate(
     judge: Judge[S], view: View[S], candidate: Offer, source: str, rx: datetime
 ) -> tuple[Offer, Refused | None] | None:
     """

@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from thidua.contracts import ballots as b
 from thidua.deciding.registry import (
-    _is_refilling_chair,
-    _officers_until,
-    _role_holders,
     acting_chair,
     acting_deputies,
+    is_refilling_chair,
     members_since,
+    officers_until,
     regulation_in_force,
+    role_holders,
 )
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ def has_chaired(frame: Frame, unit: str) -> bool:
     """Return whether *unit* was the year's last chair, or was chair until its term was ended."""
     chair = frame.chair
     is_last = chair is not None and chair.is_in_office and chair.unit == unit
-    return is_last or unit in frame._ended_terms("chair")
+    return is_last or unit in frame.ended_terms("chair")
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,13 +83,13 @@ def officers_on(
 ) -> ActingOfficers:
     """Return the units to which judge *version* gives an officer's role on *day*."""
     chair = acting_chair(registry, frame, before, day, version)
-    named = _role_holders(registry, frame, day, version)
-    elected = named.chair or _role_holders(registry, before, day, version).chair
+    named = role_holders(registry, frame, day, version)
+    elected = named.chair or role_holders(registry, before, day, version).chair
     replaced = None
     if elected is not None and elected.unit != chair:
         replaced = elected.unit
     deputies = dict.fromkeys(acting_deputies(registry, frame, before, day, version))
-    is_vacated = _is_refilling_chair(registry, named, version)
+    is_vacated = is_refilling_chair(registry, named, version)
     if named.chair is not None:
         has_left = named.chair.unit not in members_since(registry, frame, day)
         is_vacated = is_vacated or has_left or named.chair.status == "ended"
@@ -112,11 +112,11 @@ def years_as_of(
     The first chair of a year that was entered afterwards may be dated later than its papers. It counts if
     nobody else could have signed them.
     """
-    then = _officers_until(registry, frame, day, version, keeps_first=False)
-    before = _officers_until(registry, before, day, version, keeps_first=False)
+    then = officers_until(registry, frame, day, version, keeps_first=False)
+    before = officers_until(registry, before, day, version, keeps_first=False)
     is_named_later = then.chair is None and frame.chair is not None
     if is_named_later and acting_chair(registry, then, before, day, version) is None:
-        then = _officers_until(registry, frame, day, version, keeps_first=True)
+        then = officers_until(registry, frame, day, version, keeps_first=True)
     return then, before
 
 
@@ -124,7 +124,7 @@ def former_officers(
     registry: Registry, frame: Frame, before: Frame, day: date, version: int
 ) -> frozenset[str]:
     """Return the units whose term was ended in this year or the previous one, and that have no officer's role on *day*."""
-    ended = frame._ended_terms("chair", "deputy") | before._ended_terms("chair", "deputy")
+    ended = frame.ended_terms("chair", "deputy") | before.ended_terms("chair", "deputy")
     if not ended:
         return ended
     return ended.difference(officers_on(registry, frame, before, day, version).units)

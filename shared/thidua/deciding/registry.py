@@ -239,13 +239,13 @@ class Registry:
     )
     activated: Mapping[tuple[str, int], datetime] = field(default_factory=dict, compare=False)
     """The time at which each service's judge versions were activated."""
-    _cycle_members: dict[tuple[str, date, int], _CycleMembers] = field(
+    cycle_members: dict[tuple[str, date, int], _CycleMembers] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
-    _members_since: dict[tuple[str, date], tuple[str, ...]] = field(
+    members_since: dict[tuple[str, date], tuple[str, ...]] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
-    _joining_days: dict[str, Mapping[str, date]] = field(
+    joining_days: dict[str, Mapping[str, date]] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
 
@@ -271,12 +271,12 @@ class Registry:
     )
     """The units that each key belonged to earlier, with the time until which it did."""
 
-    def _honours_in_force(self) -> list[u.HonoursDecidedV2]:
+    def honours_in_force(self) -> list[u.HonoursDecidedV2]:
         """Return the decisions on staff titles, ordered by office, year and running number."""
         decisions = (*self.honours.values(), *self.further_honours.values())
         return sorted(decisions, key=lambda each: (each.unit, each.year, each.part or 1))
 
-    def _honour_rules_of(self, office: str, year: int) -> u.HonourRulesSetV2 | None:
+    def honour_rules_of(self, office: str, year: int) -> u.HonourRulesSetV2 | None:
         """Return an office's own rules for *year*, or else those of the authority."""
         rules = self.honour_rules
         return rules.get((office, year)) or rules.get((self.authority, year))
@@ -370,7 +370,7 @@ class Officer:
     """The day of the election or decision that gave the unit this status."""
 
     @property
-    def _is_naming(self) -> bool:
+    def is_naming(self) -> bool:
         return self.status in {"elected", "carried-over"}
 
     @property
@@ -407,7 +407,7 @@ class Frame:
     undone: tuple[tuple[str, str, str], ...] = field(default=(), compare=False, repr=False)
     """The office and unit of each appointment or election that was withdrawn or annulled, with the hash of that event."""
 
-    def _with_officer(self, office: str, officer: Officer) -> Frame:
+    def with_officer(self, office: str, officer: Officer) -> Frame:
         frame = replace(self, appointments=(*self.appointments, (office, officer)))
         if office == "chair":
             return replace(frame, chair=officer)
@@ -424,14 +424,14 @@ class Frame:
         others = tuple(deputy for deputy in further if deputy.unit != officer.unit)
         return replace(frame, deputy=officer, further=(*others, last))
 
-    def _with_only(self, appointments: Iterable[tuple[str, Officer]]) -> Frame:
+    def with_only(self, appointments: Iterable[tuple[str, Officer]]) -> Frame:
         """Return a copy whose officers result from these *appointments* alone."""
         frame = replace(self, chair=None, deputy=None, further=(), appointments=())
         for office, officer in appointments:
-            frame = frame._with_officer(office, officer)
+            frame = frame.with_officer(office, officer)
         return frame
 
-    def _on(self, day: date) -> Frame:
+    def on(self, day: date) -> Frame:
         """
         Return this state without the terms' ends after *day*, and without the officers named for those seats.
 
@@ -445,11 +445,11 @@ class Frame:
             is_known = any((held, one.unit) == (office, officer.unit) for held, one in kept)
             if officer.ended_on and day < officer.ended_on:
                 unvacated.add(office)
-            elif office not in unvacated or (is_known and not officer._is_naming):
+            elif office not in unvacated or (is_known and not officer.is_naming):
                 kept.append((office, officer))
-        return self._with_only(kept)
+        return self.with_only(kept)
 
-    def _ended_terms(self, *offices: str) -> frozenset[str]:
+    def ended_terms(self, *offices: str) -> frozenset[str]:
         """Return the units whose term in one of these *offices* was ended, even if they have been named again."""
         return frozenset(
             officer.unit
@@ -522,7 +522,7 @@ def members_since(registry: Registry, frame: Frame, day: date) -> tuple[str, ...
     """Return the units that belong to the cluster at any time from *day* to the end of the cycle's year; a later day stands for its last."""
     _, last = cycle_date_range(registry, frame)
     day = nearest_day_of_year(registry, frame, day)
-    members = registry._members_since.get((frame.subject, day))
+    members = registry.members_since.get((frame.subject, day))
     if members is None:
         # A unit's time in the cluster starts on one of these days.
         starts = {
@@ -531,13 +531,13 @@ def members_since(registry: Registry, frame: Frame, day: date) -> tuple[str, ...
             if m.cluster == frame.cluster and m.unit in registry.units
         }
         units = {u for on in starts if on <= last for u in registry.members(frame.cluster, on)}
-        members = registry._members_since[frame.subject, day] = tuple(sorted(units))
+        members = registry.members_since[frame.subject, day] = tuple(sorted(units))
     return members
 
 
 def _cycle_members(registry: Registry, frame: Frame, day: date, version: int) -> _CycleMembers:
     # Cached because deciding one event asks up to three times, usually with the same registry and day.
-    cache, key = registry._cycle_members, (frame.subject, day, version)
+    cache, key = registry.cycle_members, (frame.subject, day, version)
     members = cache.get(key)
     if members is None:
         ranking_day = day
@@ -583,7 +583,7 @@ def heirs(registry: Registry, unit: str, day: date) -> tuple[str, ...]:
     return tuple(dict.fromkeys(heir for into in record.into for heir in heirs(registry, into, day)))
 
 
-def _officers_until(
+def officers_until(
     registry: Registry, frame: Frame, day: date, version: int, *, keeps_first: bool
 ) -> Frame:
     """Return a year's officers on *day*, as :func:`steps_until` gives them."""
@@ -594,24 +594,24 @@ def _officers_until(
     return steps_until(frame, day, version, deputies, members, keeps_first=keeps_first)
 
 
-def _role_holders(registry: Registry, frame: Frame, day: date, version: int) -> Frame:
+def role_holders(registry: Registry, frame: Frame, day: date, version: int) -> Frame:
     """Return the officers from whom judge *version* takes the roles of *day*."""
     if version < SUCCESSOR_ACTS_FROM_ITS_DAY_SINCE:
-        return frame._on(day)
+        return frame.on(day)
     # A year's pledge is signed, and a past year is entered, before the day on which its first chair is named.
-    return _officers_until(registry, frame, day, version, keeps_first=True)
+    return officers_until(registry, frame, day, version, keeps_first=True)
 
 
 def _previous_role_holders(
     registry: Registry, frame: Frame, before: Frame, day: date, version: int
 ) -> Frame:
     """Return the officers of the year *before*, or none if they can no longer act in the year *frame*."""
-    if _is_refilling_chair(registry, frame, version):
-        return before._with_only(())
-    return _role_holders(registry, before, day, version)
+    if is_refilling_chair(registry, frame, version):
+        return before.with_only(())
+    return role_holders(registry, before, day, version)
 
 
-def _is_refilling_chair(registry: Registry, frame: Frame, version: int) -> bool:
+def is_refilling_chair(registry: Registry, frame: Frame, version: int) -> bool:
     """Return whether a chair was named during the year, after another had left office. A refused unit never took office."""
     if version < DEPUTY_ACTS_UNTIL_RECOGNITION_SINCE:
         return False
@@ -619,7 +619,7 @@ def _is_refilling_chair(registry: Registry, frame: Frame, version: int) -> bool:
     days = [
         following.day
         for step, following in pairwise(steps)
-        if following._is_naming and following.day and step.status != "refused"
+        if following.is_naming and following.day and step.status != "refused"
     ]
     return bool(days) and max(days) >= cycle_date_range(registry, frame)[0]
 
@@ -641,12 +641,12 @@ def acting_chair(
     The deputy also acts for a chair whose term was ended. The previous year's officers then do not return.
     From version 11, the deputy is the outgoing unit for a seat that was vacated during its year.
     """
-    frame = _role_holders(registry, frame, day, version)
+    frame = role_holders(registry, frame, day, version)
     before = _previous_role_holders(registry, frame, before, day, version)
     if (
         version >= CHAIR_SUCCESSION_SINCE
-        or frame._ended_terms("chair")
-        or before._ended_terms("chair")
+        or frame.ended_terms("chair")
+        or before.ended_terms("chair")
     ):
         return _acting_chair_v2(registry, frame, before, day, version)
     chair = frame.chair
@@ -673,7 +673,7 @@ def _acting_chair_v2(
     """
     current_chair, regulation = frame.chair, regulation_in_force(registry, frame)
     outgoing_chair = before.chair
-    if frame._ended_terms("chair"):
+    if frame.ended_terms("chair"):
         outgoing_chair = None
     chairs: tuple[Officer | None, ...] = (current_chair,)
     last_resort: list[str] = []
@@ -689,7 +689,7 @@ def _acting_chair_v2(
         is_undone = version >= DEPUTY_ACTS_UNTIL_RECOGNITION_SINCE and any(
             office == "chair" for office, _, _ in frame.undone
         )
-        if _is_refilling_chair(registry, frame, version) or (is_undone and outgoing_chair is None):
+        if is_refilling_chair(registry, frame, version) or (is_undone and outgoing_chair is None):
             chairs = ()
             last_resort = [current_chair.unit]
     officers = [
@@ -721,7 +721,7 @@ def acting_deputy(
     If no deputy was elected, the deputy of the previous year (*before*) stays in office as long as that
     year's chair does.
     """
-    frame = _role_holders(registry, frame, day, version)
+    frame = role_holders(registry, frame, day, version)
     deputy = _current_deputy(frame, _previous_role_holders(registry, frame, before, day, version))
     if deputy is None or not deputy.is_in_office:
         return None
@@ -741,7 +741,7 @@ def acting_deputies(
     """Return every unit that has the role of deputy on *day*, in order of appointment."""
     members = active_members(registry, frame, day, version)
     in_office = _cycle_of_current_deputies(
-        _role_holders(registry, frame, day, version), _role_holders(registry, before, day, version)
+        role_holders(registry, frame, day, version), role_holders(registry, before, day, version)
     )
     earlier = _earlier_deputies_in_office(registry, in_office, members)[::-1]
     latest = acting_deputy(registry, frame, before, day, version)
@@ -772,7 +772,7 @@ def _current_deputy(frame: Frame, before: Frame) -> Officer | None:
     deputy, chair = frame.deputy, frame.chair
     if deputy is None or deputy.status == "refused":
         outgoing = chair is None or chair.status == "refused"
-        if outgoing and not frame._ended_terms("chair", "deputy"):
+        if outgoing and not frame.ended_terms("chair", "deputy"):
             return before.deputy
         return None
     return deputy

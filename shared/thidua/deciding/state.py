@@ -73,16 +73,16 @@ class Folded(Generic[S]):
         earlier: Mapping[str, S] = MappingProxyType({}),
     ) -> None:
         self.judge = judge
-        self._parent = parent
-        self._earlier: Mapping[str, S] = earlier if parent is None else parent._earlier
+        self.parent = parent
+        self.earlier: Mapping[str, S] = earlier if parent is None else parent.earlier
         # Cached because every event also reads the previous year, which may not exist.
-        self._start: Callable[[str], S] = (
-            lru_cache(maxsize=256)(judge.start) if parent is None else parent._start
+        self.start: Callable[[str], S] = (
+            lru_cache(maxsize=256)(judge.start) if parent is None else parent.start
         )
-        self._registries: dict[str, Registry] = {}
-        self._cycles: dict[str, S] = {}
-        self._resting: dict[str, S | None] = {}
-        self._version: int | None = None if parent is None else parent._version
+        self.registries: dict[str, Registry] = {}
+        self.cycles: dict[str, S] = {}
+        self.resting: dict[str, S | None] = {}
+        self.known_version: int | None = None if parent is None else parent.known_version
         self.root_authority: str = "" if parent is None else parent.root_authority
         """The code of the authority that initialised the log; empty before the first entry."""
         self.wanted: frozenset[bytes] = wanted(judge) if parent is None else parent.wanted
@@ -94,22 +94,22 @@ class Folded(Generic[S]):
 
     def copy(self) -> Folded[S]:
         """Return an independent copy of this state."""
-        copied = Folded(self.judge, earlier=self._earlier)
-        copied._start, copied.wanted, copied.root_authority = (
-            self._start,
+        copied = Folded(self.judge, earlier=self.earlier)
+        copied.start, copied.wanted, copied.root_authority = (
+            self.start,
             self.wanted,
             self.root_authority,
         )
-        copied._registries, copied._cycles = dict(self._registries), dict(self._cycles)
-        copied._resting = dict(self._resting)
+        copied.registries, copied.cycles = dict(self.registries), dict(self.cycles)
+        copied.resting = dict(self.resting)
         return copied
 
     def adopt(self, branch: Folded[S]) -> None:
         """Merge the changes of *branch* into this state."""
-        if branch._registries:
-            self._registries.update(branch._registries)
-            self._version = None
-        for subject, state in branch._cycles.items():
+        if branch.registries:
+            self.registries.update(branch.registries)
+            self.known_version = None
+        for subject, state in branch.cycles.items():
             self.hold(subject, state)
         self.root_authority = branch.root_authority
 
@@ -117,41 +117,41 @@ class Folded(Generic[S]):
         """Return the registry of *authority*, or an empty one if it has no events."""
         fold: Folded[S] | None = self
         while fold is not None:
-            if (registry := fold._registries.get(authority)) is not None:
+            if (registry := fold.registries.get(authority)) is not None:
                 return registry
-            fold = fold._parent
+            fold = fold.parent
         return Registry(authority)
 
     def cycle(self, subject: str) -> S:
         """Return the state of a cycle, or the initial state if it has no events."""
         fold: Folded[S] | None = self
         while fold is not None:
-            if (state := fold._cycles.get(subject)) is not None:
+            if (state := fold.cycles.get(subject)) is not None:
                 return state
-            if subject in fold._resting:
-                return fold._read_cached_cycle_state(subject)
-            fold = fold._parent
-        return self._earlier[subject] if subject in self._earlier else self._start(subject)
+            if subject in fold.resting:
+                return fold.read_cached_cycle_state(subject)
+            fold = fold.parent
+        return self.earlier[subject] if subject in self.earlier else self.start(subject)
 
-    def _read_cached_cycle_state(self, subject: str) -> S:
-        state = self._resting.pop(subject)
-        self._resting[subject] = state
+    def read_cached_cycle_state(self, subject: str) -> S:
+        state = self.resting.pop(subject)
+        self.resting[subject] = state
         if state is None:
             raise CycleAtRestError(subject)
         return state
 
     def rest(self, subject: str, most: int) -> None:
         """Move a closed cycle to a cache that keeps at *most* that many states in memory."""
-        self._resting.pop(subject, None)
-        self._resting[subject] = self._cycles.pop(subject, None)
-        in_memory = [cached for cached, state in self._resting.items() if state is not None]
+        self.resting.pop(subject, None)
+        self.resting[subject] = self.cycles.pop(subject, None)
+        in_memory = [cached for cached, state in self.resting.items() if state is not None]
         for cached in in_memory[: max(0, len(in_memory) - most)]:
-            self._resting[cached] = None
+            self.resting[cached] = None
 
     def hold(self, subject: str, state: S) -> None:
         """Set the state of a cycle and keep it in memory."""
-        self._resting.pop(subject, None)
-        self._cycles[subject] = state
+        self.resting.pop(subject, None)
+        self.cycles[subject] = state
 
     def apply(self, event: Event, only: Container[str] | None = None) -> tuple[str, ...]:
         """
@@ -164,21 +164,21 @@ class Folded(Generic[S]):
         for subject in subjects:
             if only is not None and subject not in only:
                 continue
-            if self._resting.get(subject, self) is None:
+            if self.resting.get(subject, self) is None:
                 continue
             if "/" in subject:
                 self.hold(subject, self.judge.evolve(self.cycle(subject), event))
             else:
                 registry = evolve_registry(self.registry(subject), event)
-                self._registries[subject], self._version = registry, None
+                self.registries[subject], self.known_version = registry, None
                 if registry.origin:
                     self.root_authority = subject
         return subjects
 
     def pass_by(self, subject: str) -> None:
         """Record that *subject* exists, without changing its state. This is for events that this service otherwise ignores."""
-        if subject not in self._cycles and subject not in self._resting and "/" in subject:
-            self._cycles[subject] = self.cycle(subject)
+        if subject not in self.cycles and subject not in self.resting and "/" in subject:
+            self.cycles[subject] = self.cycle(subject)
 
     def apply_all(self, events: Iterable[Event]) -> None:
         """Apply the recorded *events* in order."""
@@ -193,10 +193,10 @@ class Folded(Generic[S]):
         """
         if not self.root_authority:
             return self.judge.version
-        if self._version is None:
+        if self.known_version is None:
             root = self.registry(self.root_authority)
-            self._version = version_in_force(root, self.judge.service, self.judge.version)
-        return self._version
+            self.known_version = version_in_force(root, self.judge.service, self.judge.version)
+        return self.known_version
 
     def view(self, noted: set[str] | None = None, version: int | None = None) -> NotedView[S]:
         """
@@ -211,11 +211,11 @@ class Folded(Generic[S]):
 
     def subjects(self) -> Iterable[str]:
         """Return the subjects of all known cycles, including those evicted from memory."""
-        return tuple(dict.fromkeys((*self._earlier, *self._cycles, *self._resting)))
+        return tuple(dict.fromkeys((*self.earlier, *self.cycles, *self.resting)))
 
     def active(self) -> Iterable[str]:
         """Return the subjects of the cycles that have not been moved to the cache of closed cycles."""
-        return tuple(self._cycles)
+        return tuple(self.cycles)
 
 
 class NotedView(Generic[S]):

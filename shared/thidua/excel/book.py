@@ -41,10 +41,10 @@ def open_book(raw: bytes) -> Book:
     if not raw.startswith(b"PK"):
         return Book((delimited.sheet_of(raw),), is_text=True)
     parts = unpacked(raw)
-    return Book(ods.sheets_of(parts)) if ods.is_ods(parts) else _open_xlsx(parts)
+    return Book(ods.sheets_of(parts)) if ods.is_ods(parts) else open_xlsx(parts)
 
 
-def _open_xlsx(parts: dict[str, bytes]) -> Book:
+def open_xlsx(parts: dict[str, bytes]) -> Book:
     container = clean_container(parts)
     try:
         with CalamineWorkbook.from_filelike(io.BytesIO(container.clean)) as book:

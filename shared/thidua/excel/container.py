@@ -59,12 +59,12 @@ def clean_container(parts: dict[str, bytes]) -> Container:
     if any(_LINKS.search(name) for name in parts):
         raise WorkbookError(SheetCode.FILE_LINKS)
     parts = {
-        name: without_trailing_empty_rows(part) if _is_xml(name) else part
+        name: without_trailing_empty_rows(part) if is_xml(name) else part
         for name, part in parts.items()
     }
     lengths: list[int] = []
     for name, part in parts.items():
-        if not name.lower().startswith("xl/worksheets/") and _is_xml(name):
+        if not name.lower().startswith("xl/worksheets/") and is_xml(name):
             part_lengths = string_lengths(part)
             if part_lengths and lengths:
                 raise WorkbookError(SheetCode.FILE_UNSAFE, "một bảng chuỗi", name)
@@ -76,12 +76,12 @@ def clean_container(parts: dict[str, bytes]) -> Container:
     facts = {
         name.lower(): sheet_facts(part, lengths, formats)
         for name, part in parts.items()
-        if _is_xml(name)
+        if is_xml(name)
     }
-    return Container(_zip_workbook_parts(parts), _metadata_by_sheet_name(parts, facts))
+    return Container(zip_workbook_parts(parts), _metadata_by_sheet_name(parts, facts))
 
 
-def _is_xml(name: str) -> bool:
+def is_xml(name: str) -> bool:
     return name.lower().endswith((".xml", ".rels", ".vml")) or "." not in name.rpartition("/")[2]
 
 
@@ -158,7 +158,7 @@ def _unpacked_size_error() -> WorkbookError:
     return WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_UNPACKED} byte sau khi giải nén")
 
 
-def _zip_workbook_parts(parts: dict[str, bytes]) -> bytes:
+def zip_workbook_parts(parts: dict[str, bytes]) -> bytes:
     target = io.BytesIO()
     with zipfile.ZipFile(target, "w", zipfile.ZIP_STORED) as archive:
         for name, part in parts.items():

@@ -32,9 +32,9 @@ _FORMULA: Final = re.compile(r"=[\w(+\-\"$'].*", re.DOTALL)
 
 def sheet_of(raw: bytes) -> Sheet:
     """Parse delimited text as a sheet; raise ``WorkbookError`` if it is not Unicode text or lacks a form's headings."""
-    text = _decode_unicode_text(raw)
+    text = decode_unicode_text(raw)
     for separator in _SEPARATORS:
-        sheet, fault = _parse_rows(text, separator)
+        sheet, fault = parse_rows(text, separator)
         if any(headings_of(form, sheet) for form in FORMS.values()):
             if fault is not None:
                 raise fault
@@ -45,7 +45,7 @@ def sheet_of(raw: bytes) -> Sheet:
     raise WorkbookError(SheetCode.FILE_NOT_XLSX, _EXPECTED)
 
 
-def _decode_unicode_text(raw: bytes) -> str:
+def decode_unicode_text(raw: bytes) -> str:
     raw = as_utf8(raw)
     if raw.lstrip().startswith(b"<"):
         # Some programs save a web page with a workbook's file extension.
@@ -61,7 +61,7 @@ def _decode_unicode_text(raw: bytes) -> str:
     return text
 
 
-def _parse_rows(text: str, separator: str) -> tuple[Sheet, WorkbookError | None]:
+def parse_rows(text: str, separator: str) -> tuple[Sheet, WorkbookError | None]:
     """Parse *text* with *separator*; return the rows that could be read and the error that stopped parsing, if any."""
     sheet = Sheet(NAME, [], SheetFacts())
     bounds = Bounds()

@@ -65,13 +65,13 @@ _CODAS: Final = "ch|ng|nh|c|m|n|p|t"
 _SYLLABLE: Final = re.compile(rf"(?:{_ONSETS})?(?:{_NUCLEI})(?:{_CODAS})?")
 _TONES: Final = frozenset("\u0300\u0301\u0303\u0309\u0323")
 # Letters, and the symbols that encoded letters. Text after a digit is a unit of measure, such as "5 µm".
-_WORDS: Final = re.compile(r"(?<![\d\w])(?<!\d )(?:[^\W\d_]|[¡-¾×÷])+")
-_SIGNS: Final = re.compile(r"[¡-¾×÷]+")
+WORDS: Final = re.compile(r"(?<![\d\w])(?<!\d )(?:[^\W\d_]|[¡-¾×÷])+")
+SIGNS: Final = re.compile(r"[¡-¾×÷]+")
 _ABBREVIATION: Final = re.compile("[BCDĐGHKLMNPQRSTVXƯ]{2,10}")
 """An abbreviation of a document type or an office, such as QĐ, HĐND or TƯ."""
 _LOST_LETTER: Final = re.compile(r"(?<!\S)([^\W\d_]+)\?([^\W\d_]+)(?!\S)")
 """A word in which a question mark replaced a letter, or two words joined by a question mark without a space."""
-_UNICODE_ONLY: Final = re.compile("[ăđĩũơưĂĐĨŨƠƯ\u1ea0-\u1ef9\u0300\u0301\u0303\u0309\u0323]")
+UNICODE_ONLY: Final = re.compile("[ăđĩũơưĂĐĨŨƠƯ\u1ea0-\u1ef9\u0300\u0301\u0303\u0309\u0323]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,16 +110,16 @@ def legacy_encoding(text: str) -> Legacy | None:
     """
     if text.isascii():
         return None
-    unique_words: dict[str, None] = dict.fromkeys(_WORDS.findall(text))
-    words = [word for word in unique_words if not word.isascii() and not _SIGNS.fullmatch(word)]
-    odd = [word for word in words if not _UNICODE_ONLY.search(word) and not is_syllable(word)]
-    mixed = _UNICODE_ONLY.search(text) is not None
+    unique_words: dict[str, None] = dict.fromkeys(WORDS.findall(text))
+    words = [word for word in unique_words if not word.isascii() and not SIGNS.fullmatch(word)]
+    odd = [word for word in words if not UNICODE_ONLY.search(word) and not is_syllable(word)]
+    mixed = UNICODE_ONLY.search(text) is not None
     # In Unicode text a single odd word may be foreign, unless it contains a symbol, as ``®Þnh`` does.
     if not odd or (mixed and len(odd) == 1 and not re.search("[¡-¾]", odd[0])):
         return None
     to_decode = odd if mixed else words
     for encoding, decode in (("TCVN3", from_tcvn3), ("VNI", from_vni)):
-        if all(_is_word(decode(word)) for word in to_decode):
+        if all(is_word(decode(word)) for word in to_decode):
             if not mixed:
                 return Legacy(encoding, decode(text))
             for word in odd:
@@ -128,7 +128,7 @@ def legacy_encoding(text: str) -> Legacy | None:
     return None
 
 
-def _is_word(word: str) -> bool:
+def is_word(word: str) -> bool:
     return is_syllable(word) or _ABBREVIATION.fullmatch(word) is not None
 
 
@@ -148,9 +148,9 @@ def broken_text(text: str) -> bool:
 
 @lru_cache(maxsize=10_000)
 def _is_utf8_decoded_as_latin(word: str) -> bool:
-    if word.isascii() or _UNICODE_ONLY.search(word):
+    if word.isascii() or UNICODE_ONLY.search(word):
         return False
     try:
-        return _UNICODE_ONLY.search(word.encode("cp1252").decode()) is not None
+        return UNICODE_ONLY.search(word.encode("cp1252").decode()) is not None
     except UnicodeError:
         return False

@@ -15,7 +15,7 @@ from xml.sax.saxutils import escape
 import openpyxl
 from openpyxl.styles import Alignment, Font, PatternFill
 
-from thidua.excel.container import _is_xml, _zip_workbook_parts, clean_container
+from thidua.excel.container import clean_container, is_xml, zip_workbook_parts
 from thidua.excel.faults import FAULTS_SHEET, SheetCode, WorkbookError
 from thidua.excel.pruning import prepare_for_editing
 from thidua.excel.scanning import column_letters, column_number
@@ -54,12 +54,12 @@ def marked(report: Report) -> bytes | None:
         return None
     target, parts = io.BytesIO(), _unzip(report.clean)
     # With Pillow installed, openpyxl would hand any uploaded picture to its decoders.
-    parts |= {name: b"" for name in parts if not _is_xml(name)}
+    parts |= {name: b"" for name in parts if not is_xml(name)}
     # openpyxl warns about extensions of newer Excel versions that it drops.
     with _WARNINGS_LOCK, warnings.catch_warnings(action="ignore"):
         with _convert_openpyxl_errors():
             book = openpyxl.load_workbook(
-                io.BytesIO(_zip_workbook_parts(prepare_for_editing(parts)))
+                io.BytesIO(zip_workbook_parts(prepare_for_editing(parts)))
             )
             sheets = {name: book[name] for name in report.headings}
         for name, sheet in sheets.items():
@@ -116,7 +116,7 @@ def _restore_formula_result(
 
 def _annotate_sheet(sheet: Any, heading_row: int, faults: tuple[Fault, ...]) -> None:
     # openpyxl's public accessors create every cell up to the sheet's last formatted one.
-    filled = [cell for cell in sheet._cells.values() if cell.value is not None]
+    filled = [cell for cell in sheet.cells.values() if cell.value is not None]
     headings = {cell.column: str(cell.value).strip() for cell in filled if cell.row == heading_row}
     error_column = next((number for number, heading in headings.items() if heading == COLUMN), None)
     error_column = error_column or max(headings, default=0) + 1

@@ -89,7 +89,7 @@ class _ContentParser:
         self._sheet: Sheet | None = None
         self._row, self._rows, self._column = 0, 1, 0
         self._is_hidden = False
-        self._cells: list[_OdsCell] = []
+        self.cells: list[_OdsCell] = []
         self._cell: _OdsCell | None = None
         self._is_text = False
         self._attachment_depth = 0
@@ -125,7 +125,7 @@ class _ContentParser:
             case "table:table-row":
                 self._bounds.element()
                 self._rows = _count_attribute(attrs, "table:number-rows-repeated")
-                self._column, self._cells = 0, []
+                self._column, self.cells = 0, []
                 self._is_hidden = attrs.get("table:visibility") in _HIDDEN
             case "table:table-cell" | "table:covered-table-cell":
                 self._bounds.element()
@@ -170,10 +170,10 @@ class _ContentParser:
             case "text:p":
                 self._is_text = False
             case "table:table-cell" | "table:covered-table-cell" if self._cell is not None:
-                self._cells.append(self._cell)
+                self.cells.append(self._cell)
                 self._cell = None
             case "table:table-row" if self._sheet is not None:
-                for cell in self._cells:
+                for cell in self.cells:
                     self._store_cell(self._sheet, cell)
                 self._row += self._rows
             case "table:table" if self._sheet is not None:
@@ -187,7 +187,7 @@ class _ContentParser:
         stored = _CellValue(cell.attrs, cell.displayed_text)
         self._record_merged_area(sheet, cell)
         if cell.comment:
-            sheet.facts._comments[self._row + 1, cell.column] = cell.comment
+            sheet.facts.comments[self._row + 1, cell.column] = cell.comment
         if stored.raw == "" and stored.broken is None:
             return
         row, column = self._row + self._rows, cell.column + cell.times - 1

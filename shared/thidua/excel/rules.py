@@ -11,7 +11,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, Literal, cast
 
-from pydantic import Field, PrivateAttr, ValidationError
+from pydantic import Field, ValidationError
 
 from thidua.contracts import CONTRACTS, upcast, wire_names
 from thidua.contracts import pledges as p
@@ -137,16 +137,16 @@ class RawEvent(Value):
     type: str
     subject: str
     data: dict[str, Any]
-    _attributes: Attributes = PrivateAttr(default=Attributes())
+    attributes: Attributes = Field(default=Attributes(), exclude=True, repr=False)
 
     def parsed(self) -> EventData | None:
         """Return the event's typed data, or ``None`` if the type is unknown or the data fails validation."""
         try:
-            return self._parse()
+            return self.parse()
         except ValidationError:
             return None
 
-    def _parse(self) -> EventData | None:
+    def parse(self) -> EventData | None:
         contract = CONTRACTS.get(self.type)
         if contract is None:
             return None
@@ -221,12 +221,13 @@ def _event_from_jws(token: str, number: int, name: object) -> RawEvent:
 
 
 def _event_from_dict(value: dict[str, Any], number: int, name: object) -> RawEvent:
+    attributes = read_attributes(value, number)
     try:
-        event = RawEvent(type=value["type"], subject=value["subject"], data=value["data"])
+        return RawEvent(
+            type=value["type"], subject=value["subject"], data=value["data"], attributes=attributes
+        )
     except (KeyError, ValidationError):
         raise EventsFileError(name, number, "type, subject, data") from None
-    event._attributes = read_attributes(value, number)
-    return event
 
 
 def gather(kind: Kind, events: Iterable[RawEvent], cycle: str | None = None) -> Rules:
@@ -243,7 +244,7 @@ def gather(kind: Kind, events: Iterable[RawEvent], cycle: str | None = None) -> 
     year = ReplayedYear(subject)
     for event in events:
         if (data := event.parsed()) is not None:
-            year.apply(event.subject, data, event._attributes)
+            year.apply(event.subject, data, event.attributes)
     pledge, revised = year.pledge()
     return rules_of(
         kind,

@@ -110,7 +110,7 @@ class SheetFacts:
     hidden_columns: set[int] = field(default_factory=set)
     struck: dict[tuple[int, int], str] = field(default_factory=dict)
     """The cells of an .xls file that have struck-out or raised text, mapped to the rest of their text."""
-    _comments: dict[tuple[int, int], str] = field(default_factory=dict)
+    comments: dict[tuple[int, int], str] = field(default_factory=dict)
     """The comments of an .xls or .ods file's cells."""
 
 

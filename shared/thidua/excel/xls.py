@@ -100,7 +100,7 @@ def sheets_of(raw: bytes) -> tuple[Sheet, ...]:
                 for sheet, sheet_formulas in zip(book.sheets(), formulas, strict=True)
             )
             for sheet, start in zip(sheets, scan.listed, strict=True):
-                sheet.facts._comments = scan.comments[start].comments
+                sheet.facts.comments = scan.comments[start].comments
             return sheets
     except _XLRD_ERRORS as error:
         raise WorkbookError(SheetCode.FILE_DAMAGED, "", type(error).__name__) from None

@@ -56,7 +56,7 @@ def translate_fact(
     return None
 
 
-def _expectation(expected: str, given: str) -> str:
+def expectation(expected: str, given: str) -> str:
     want = translate_fact("expected", expected) or Bilingual(expected, expected)
     have = translate_fact("given", given) or Bilingual(given, given)
     return both(f"cần {want.vi}, nhận được {have.vi}", f"expected {want.en}, given {have.en}")

@@ -121,7 +121,7 @@ def _json_nesting_depth(raw: bytes) -> int:
     return max(accumulate(1 if bracket in _OPENING else -1 for bracket in brackets), default=0)
 
 
-def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     fields = dict(pairs)
     if len(fields) != len(pairs):
         names = [name for name, _ in pairs]
@@ -133,7 +133,7 @@ def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return fields
 
 
-def _parse_integer(digits: str) -> int:
+def parse_integer(digits: str) -> int:
     if len(digits) > _MAX_DIGITS or not -MAX_INTEGER <= (number := int(digits)) <= MAX_INTEGER:
         raise _invalid_json_error(
             given=Shape.NUMBER_BEYOND_2_53, expected=Shape.WHOLE_NUMBERS_WITHIN_2_53
@@ -197,8 +197,8 @@ def _has_no_nul_or_surrogate(text: str) -> bool:
 
 
 _DECODER: Final = json.JSONDecoder(
-    object_pairs_hook=_reject_duplicate_keys,
-    parse_int=_parse_integer,
+    object_pairs_hook=reject_duplicate_keys,
+    parse_int=parse_integer,
     parse_float=_reject_decimal,
     parse_constant=_reject_decimal,
 )

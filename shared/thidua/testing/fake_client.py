@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Unpack
 
 from thidua import reads
 from thidua.client import typed_reads as routes
-from thidua.client.client import Client, _Attributes
+from thidua.client.client import Attributes, Client
 from thidua.client.identity import Identity
 from thidua.contracts.units import LogRestored
 from thidua.refusals import Code, problem
@@ -130,7 +130,7 @@ class FakeClient(Client):
         *,
         source: str | None = None,
         units: Collection[str] | None = None,
-        **attributes: Unpack[_Attributes],
+        **attributes: Unpack[Attributes],
     ) -> FeedEvent[DataT]:
         """Add the event of a service or another office to the feed, and return it. The keywords are those of ``feed_event``."""
         return self._site.deliver(

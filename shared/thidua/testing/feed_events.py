@@ -8,7 +8,7 @@ import json
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final, TypeVar, Unpack
 
-from thidua.client.client import _Attributes, _check_attributes, _type_name
+from thidua.client.client import Attributes, check_attributes, type_name
 from thidua.client.feed import FeedEvent
 from thidua.client.outgoing import Outgoing
 from thidua.contracts import EventData, Role, service_of
@@ -30,7 +30,7 @@ def feed_event(
     units: Collection[str] | None = None,
     position: int = 1,
     time: datetime = _TIME,
-    **attributes: Unpack[_Attributes],
+    **attributes: Unpack[Attributes],
 ) -> FeedEvent[DataT]:
     """
     Build the event that a subscriber receives once *data* is recorded. Raise ``RejectError`` if it is invalid.
@@ -40,9 +40,9 @@ def feed_event(
     names. Events with consecutive positions have consecutive cursors. The other keywords are those of
     ``Client.publish``.
     """
-    _check_attributes("feed_event", attributes)
+    check_attributes("feed_event", attributes)
     attributes.setdefault("event_id", f"event-{position}")
-    outgoing = Outgoing.of(_type_name(data), subject, data, **attributes)
+    outgoing = Outgoing.of(type_name(data), subject, data, **attributes)
     outgoing.check()
     payload: dict[str, Any] = {
         "specversion": "1.0",

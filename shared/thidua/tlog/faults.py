@@ -45,7 +45,7 @@ class ArchiveUnreadableError(StopError):
         self.fault = fault
 
 
-class _GivenFileUnreadableError(ArchiveUnreadableError):
+class GivenFileUnreadableError(ArchiveUnreadableError):
     """A file that the auditor wants to compare with the archive is unreadable. The archive itself may be whole."""
 
     remedy = both(
@@ -54,7 +54,7 @@ class _GivenFileUnreadableError(ArchiveUnreadableError):
     )
 
 
-class _FileNotServedError(RetryError):
+class FileNotServedError(RetryError):
     """A request for an archive file got no answer, or one that is not the file."""
 
 

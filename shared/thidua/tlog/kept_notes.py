@@ -63,7 +63,7 @@ class KeptNotes:
     def read(self, position: int) -> bytes:
         """Return the signed note for a log position, from its own file or from a ``.tar.gz`` of older notes."""
         try:
-            return read_inside(self._archive, self._note_path(position), MOST_NOTE_BYTES)
+            return read_inside(self._archive, self.note_path(position), MOST_NOTE_BYTES)
         except ArchiveUnreadableError:
             note = self.packed(_pack_start_position(position)).get(position)
             if note is None:
@@ -81,10 +81,10 @@ class KeptNotes:
         for position in self.alone():
             unpacked.setdefault(_pack_start_position(position), []).append(position)
         for first in sorted(
-            self._list_pack_start_positions() | unpacked.keys(), reverse=newest_first
+            self.list_pack_start_positions() | unpacked.keys(), reverse=newest_first
         ):
             notes = [
-                KeptNote(position, self.read(position), self._note_path(position))
+                KeptNote(position, self.read(position), self.note_path(position))
                 for position in unpacked.get(first, ())
             ]
             where = self.pack_path(first)
@@ -102,12 +102,12 @@ class KeptNotes:
         limit. The paths of the remaining single notes follow.
         """
         single = set(self.alone())
-        for first in sorted(self._list_pack_start_positions()):
+        for first in sorted(self.list_pack_start_positions()):
             if first + PACKED <= until + 1:
                 yield self.pack_path(first)
             else:
                 single |= self.packed(first).keys()
-        yield from (self._note_path(position) for position in sorted(single) if position <= until)
+        yield from (self.note_path(position) for position in sorted(single) if position <= until)
 
     def packed(self, first: int) -> dict[int, bytes]:
         """
@@ -118,7 +118,7 @@ class KeptNotes:
         where = self.pack_path(first)
         if not os.path.lexists(self._archive / where):
             return {}
-        return _read_notes_from_tarball(
+        return read_notes_from_tarball(
             read_inside(self._archive, where, _MAX_PACK_BYTES), where, first
         )
 
@@ -132,21 +132,21 @@ class KeptNotes:
         first = _pack_start_position(positions[0])
         notes = self.packed(first)
         for position in positions:
-            notes[position] = read_inside(self._archive, self._note_path(position), MOST_NOTE_BYTES)
+            notes[position] = read_inside(self._archive, self.note_path(position), MOST_NOTE_BYTES)
         write_whole(self._archive / self.pack_path(first), write_pack(notes))
         if self.packed(first) != notes:
             raise ArchiveFaultError(self.pack_path(first), "the notes just written", "others")
         for position in positions:
-            (self._archive / self._note_path(position)).unlink()
+            (self._archive / self.note_path(position)).unlink()
 
     def pack_path(self, first: int) -> str:
         """Return the path of the ``.tar.gz`` file of signed notes whose range starts at the given log position."""
         return f"{self._folder}/{first:0{_DIGITS}d}{PACK}"
 
-    def _note_path(self, position: int) -> str:
+    def note_path(self, position: int) -> str:
         return f"{self._folder}/{position:0{_DIGITS}d}"
 
-    def _list_pack_start_positions(self) -> set[int]:
+    def list_pack_start_positions(self) -> set[int]:
         """Return the starting log position of each ``.tar.gz`` file of signed notes."""
         names = (name.removesuffix(PACK) for name in self._list_file_names() if name.endswith(PACK))
         return {int(name) for name in names if _is_log_position(name)}
@@ -168,7 +168,7 @@ def write_pack(notes: Mapping[int, bytes]) -> bytes:
     return compress(b"".join((*parts, _TAR_TRAILER)), 6, mtime=0)
 
 
-def _read_notes_from_tarball(data: bytes, where: str, first: int) -> dict[int, bytes]:
+def read_notes_from_tarball(data: bytes, where: str, first: int) -> dict[int, bytes]:
     stream = zlib.decompressobj(_GZIP)
     try:
         tar = stream.decompress(data, _MAX_PACK_BYTES)

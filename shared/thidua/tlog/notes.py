@@ -121,13 +121,13 @@ class NoteSigner:
     former: tuple[SigningKey, ...] = ()
 
     @property
-    def _each(self) -> tuple[NoteSigner, ...]:
+    def each(self) -> tuple[NoteSigner, ...]:
         """One signer for each key. The oldest comes first, because clients tell logs apart by the first signature."""
         return tuple(NoteSigner(self.name, key, self.kind) for key in (*self.former, self.key))
 
-    def _note(self, text: str) -> str:
+    def as_note(self, text: str) -> str:
         """Return *text* as a note that every key has signed."""
-        return f"{text}\n{''.join(signer.line(text) for signer in self._each)}"
+        return f"{text}\n{''.join(signer.line(text) for signer in self.each)}"
 
     @property
     def public(self) -> NoteKey:

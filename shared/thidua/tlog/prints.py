@@ -98,7 +98,7 @@ class PublishedPrints:
 
     def signed(self, signer: NoteSigner) -> str:
         """Sign the read-model hashes and return the content of the file to publish."""
-        return signer._note(self.text)
+        return signer.as_note(self.text)
 
 
 def read_prints(note: bytes | str, key: NoteKey) -> PublishedPrints:

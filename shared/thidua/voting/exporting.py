@@ -42,7 +42,7 @@ class Exported:
     published: b.TallyPublished | None = None
     void: str | None = None
     writer: ArchiveWriter | None = None
-    _rounds: dict[type[s.TrusteeEvent], dict[int, Any]] = field(default_factory=dict)
+    known_rounds: dict[type[s.TrusteeEvent], dict[int, Any]] = field(default_factory=dict)
 
     @property
     def ballot(self) -> str:
@@ -75,7 +75,7 @@ class Archives:
         if isinstance(data, s.ElectionDrafted):
             drafted = Exported(event.subject, data, event.hash)
             if data.keys_of is not None and (earlier := self.get(event.subject, data.keys_of)):
-                drafted._rounds = earlier._rounds
+                drafted.known_rounds = earlier.known_rounds
             self._ballots[event.subject, data.ballot] = drafted
             return
         name = getattr(data, "ballot", None)
@@ -87,7 +87,7 @@ class Archives:
 def _apply_event(exported: Exported, event: Event) -> None:
     match event.data:
         case s.TrusteePublished() | s.TrusteeSharesSealed() | s.TrusteeKeyConfirmed() as data:
-            exported._rounds.setdefault(type(data), {})[data.owner] = data
+            exported.known_rounds.setdefault(type(data), {})[data.owner] = data
         case s.ElectionFixed() as data:
             exported.fixed = data
         case s.CredentialRegistered(credential=credential):
@@ -119,7 +119,7 @@ def _start_archive(exported: Exported, data: s.ElectionOpened) -> None:
     exported.opened = data
     if exported.fixed is None:
         return
-    rounds = exported._rounds
+    rounds = exported.known_rounds
     trustees = trustees_of(
         GROUP,
         places(exported.draft.trustees),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from thidua.errors import RejectError
 from thidua.language import both, concat
-from thidua.refusals.fact_words import _expectation
+from thidua.refusals.fact_words import expectation
 
 
 class BallotFaultError(RejectError):
@@ -21,7 +21,7 @@ class BallotFaultError(RejectError):
     )
 
     def __init__(self, path: str, expected: str, given: str) -> None:
-        super().__init__(concat(f"{path}: ", _expectation(expected, given)))
+        super().__init__(concat(f"{path}: ", expectation(expected, given)))
         self.path = path
         self.expected = expected
         self.given = given

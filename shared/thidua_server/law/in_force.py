@@ -125,7 +125,7 @@ def calendars_as_of() -> date:
 
 def salary(day: date) -> Salary | None:
     """Return the base salary in force on *day*, or ``None``."""
-    return _latest_in_force(_SALARIES.validate_json(_read_json_text("salaries")), day)
+    return _latest_in_force(_SALARIES.validate_json(read_json_text("salaries")), day)
 
 
 def regime(day: date) -> Regime | None:
@@ -156,7 +156,7 @@ def templates() -> Mapping[str, Template]:
         (path.name.removesuffix(".json") for path in folder.iterdir()), key=_template_sort_key
     )
     return {
-        code: Template.model_validate_json(_read_json_text(f"templates/{code}")) for code in codes
+        code: Template.model_validate_json(read_json_text(f"templates/{code}")) for code in codes
     }
 
 
@@ -193,13 +193,13 @@ def _latest_in_force(rows: Iterable[_D], day: date) -> _D | None:
 
 @cache
 def _load_regimes() -> tuple[Regime, ...]:
-    return _REGIMES.validate_json(_read_json_text("regimes"))
+    return _REGIMES.validate_json(read_json_text("regimes"))
 
 
 @cache
 def _load_calendars() -> _HolidayCalendars:
-    return _HolidayCalendars.model_validate_json(_read_json_text("calendars"))
+    return _HolidayCalendars.model_validate_json(read_json_text("calendars"))
 
 
-def _read_json_text(name: str) -> str:
+def read_json_text(name: str) -> str:
     return files("thidua_server.law").joinpath(f"{name}.json").read_text(encoding="utf-8")

@@ -97,7 +97,7 @@ class RedisLog:
 
     async def append(self, request: AppendRequest) -> AppendAnswer:
         """Append the entries of *request* atomically if its preconditions are met."""
-        return _parse_append_reply(await self._run_append(request))
+        return parse_append_reply(await self._run_append(request))
 
     async def _run_append(
         self,
@@ -406,7 +406,7 @@ def _parse_gate(info: dict[str, Any], opened_for: bytes | None) -> Gate:
     return Gate((opened_for or b"").decode() == run_id, run_id)
 
 
-def _parse_append_reply(reply: list[Any]) -> AppendAnswer:
+def parse_append_reply(reply: list[Any]) -> AppendAnswer:
     match reply:
         case [b"ok", first, last]:
             return Appended(first, last)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts.base import Role
-from thidua.contracts.registry import _event_type_versions
+from thidua.contracts.registry import event_type_versions
 from thidua.contracts.remedies import (
     REMEDIES,
     Remedy,
@@ -47,11 +47,11 @@ def check_correction_allowed(event: Event, version: int = NEWEST) -> Refused | N
             kind is None
             or not isinstance(remedy, Remedy)
             or version < remedy.withdrawable_since
-            or _withdraws_later_type(data, version)
+            or withdraws_later_type(data, version)
         ):
             return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.event})
         # A field of the key is unknown to the judge versions before the one that added it.
-        versions = _event_type_versions(kind)
+        versions = event_type_versions(kind)
         known = next((each for each in versions[::-1] if version >= each.SINCE), versions[0])
         key = [name for name in remedy.key if name in known.model_fields]
         if withdrawn_event_data(data) is None or not data.item.keys() <= {*key}:
@@ -59,7 +59,7 @@ def check_correction_allowed(event: Event, version: int = NEWEST) -> Refused | N
     return None
 
 
-def _withdraws_later_type(data: EventData, version: int) -> bool:
+def withdraws_later_type(data: EventData, version: int) -> bool:
     """
     Return whether *data* withdraws an event of a type that judge *version* must treat as an invented one.
 
@@ -68,7 +68,7 @@ def _withdraws_later_type(data: EventData, version: int) -> bool:
     kind = isinstance(data, Withdrawal) and withdrawn_event_type(data)
     if not kind:
         return False
-    since = _event_type_versions(kind)[0].SINCE
+    since = event_type_versions(kind)[0].SINCE
     return version < since and since >= LATER_TYPES_UNKNOWN_TO_WITHDRAWALS_SINCE
 
 

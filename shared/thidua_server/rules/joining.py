@@ -25,7 +25,7 @@ def joining_days(registry: Registry, frame: Frame) -> Mapping[str, date]:
     out, because a merger must not cancel a duty.
     """
     # Cached because every score and offer asks, and a registry can have a thousand memberships.
-    cache = registry._joining_days
+    cache = registry.joining_days
     if frame.subject not in cache:
         cache[frame.subject] = _find_joining_days(registry, frame)
     return cache[frame.subject]

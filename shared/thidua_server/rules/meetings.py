@@ -60,7 +60,7 @@ def had_vacancy(
     registry: Registry, frame: Frame, before: Frame, day: date, version: int, known: Container[str]
 ) -> bool:
     """Return whether a seat awaited election on *day*, after the officers' events whose hashes are *known*."""
-    then = frame._with_only(one for one in frame.appointments if one[1].by in known)
+    then = frame.with_only(one for one in frame.appointments if one[1].by in known)
     undone = tuple(one for one in frame.undone if one[2] in known)
     then = replace(then, undone=undone, closed_on=None)
     seats = seats_on(registry, then, before, day, version, has_met=False)

@@ -13,16 +13,16 @@ S = TypeVar("S")
 class OpaqueState(Generic[S]):
     """The state of the service whose cycles have the type ``S``."""
 
-    __slots__ = ("_fold",)
+    __slots__ = ("fold",)
 
     def __init__(self, fold: Folded[S]) -> None:
-        self._fold = fold
+        self.fold = fold
 
     def version(self) -> int:
         """Return the service's judge version for the next log entry."""
-        return self._fold.version()
+        return self.fold.version()
 
 
 def unwrap(state: OpaqueState[S]) -> Folded[S]:
     """Return the readable state. This is not a method, so that an import rule can keep it from the portal."""
-    return state._fold
+    return state.fold

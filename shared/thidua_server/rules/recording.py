@@ -53,7 +53,7 @@ from thidua.deciding.steps import (
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
-from thidua_server.rules.corrections import _withdraws_later_type
+from thidua_server.rules.corrections import withdraws_later_type
 from thidua_server.rules.upheld import Removal, derived_withdrawals, remove_as_authority
 
 if TYPE_CHECKING:
@@ -141,7 +141,7 @@ def _validate_with_on_behalf_rules(
     inner: Judge[Any], remove: Removal, event: Event, view: View[Any], rx: datetime
 ) -> Judgement:
     is_cycle = event.data.SCOPE is Scope.CYCLE
-    if _withdraws_later_type(event.data, view.version):
+    if withdraws_later_type(event.data, view.version):
         # A release that lacks the type cannot read the item either, so no check may depend on it.
         event = event._replace(data=event.data.model_copy(update={"item": {}}))
     if event.onbehalfof is None and event.stated is None and event.document is None:

@@ -152,7 +152,7 @@ def terms_by_seat(
     for held, step in with_promotions(frame, version).appointments:
         if held != office:
             continue
-        if step._is_naming:
+        if step.is_naming:
             terms = _seat_for(step, seats, registry, frame)
             how: Literal["appointment", "entry"] = "appointment" if terms else "entry"
             terms.append(Term(step.unit, "election" if step.status == "elected" else how, step))

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress
-from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
@@ -26,16 +25,12 @@ from thidua_server.redis_log.stray_entries import StrayEntryError, blocking_id, 
 from thidua_server.service.background import BackgroundTask
 from thidua_server.service.committing_log import CommittingLog
 from thidua_server.service.decoders import InboxBatch
+from thidua_server.service.in_order import SEVERAL, OrderedReader
 from thidua_server.service.loop import DecisionLoop
 from thidua_server.service.metrics import CONTENT_TYPE
 from thidua_server.service.progress import ProgressReporter
 from thidua_server.service.settings import Settings
-from thidua_server.service.stream_reader import (
-    REDIS_SILENT,
-    SEVERAL,
-    wait_for_redis,
-    why_not_ready,
-)
+from thidua_server.service.stream_reader import REDIS_SILENT, wait_for_redis, why_not_ready
 from thidua_server.service.tracing import Tracing, stop
 
 if TYPE_CHECKING:
@@ -44,7 +39,6 @@ if TYPE_CHECKING:
 
     from thidua.deciding import Judge
     from thidua.log import EventLog
-    from thidua_server.service.in_order import OrderedReader
 
 S = TypeVar("S")
 log = structlog.get_logger(__name__)
@@ -74,23 +68,23 @@ class ServiceSettings(Settings):
         return Signer(service, self.origin, key)
 
 
-@dataclass(eq=False)
-class StreamHandlers:
+class DecidingService:
     """
-    The handlers that feed a service's decision loop with inbox entries, log entries and timer ticks.
+    What the subscribers of ``units``, ``ballots`` and ``pledges`` call, with the positions from which they resume.
 
-    A lock ensures that these three sources change the service's state one at a time.
+    A lock ensures that inbox entries, log entries and timer ticks change the service's state one at a time.
     """
 
-    loop: DecisionLoop[Any]
-
-    def __post_init__(self) -> None:
+    def __init__(self, loop: DecisionLoop[Any]) -> None:
+        self.loop = loop
+        self.inbox_reader = OrderedReader(lambda: loop.offset, gather=GATHER_SECONDS)
+        self.log_reader = OrderedReader(lambda: f"{loop.position}-0", only_notifies=True)
         self._lock = asyncio.Lock()
         self._clock = WallClock()
         self._notified_position = 0
         self._reply_lost = False
         self._numbering = 0
-        self._timers = BackgroundTask("deadlines", self.tick, TICK_SECONDS, delay=TICK_SECONDS)
+        self.timers = BackgroundTask("deadlines", self.tick, TICK_SECONDS, delay=TICK_SECONDS)
 
     async def start(self) -> None:
         """Load the service's state from the log and queue a timer wake-up for each deadline that has passed."""
@@ -134,7 +128,7 @@ class StreamHandlers:
                 self._reply_lost = False
             await self.loop.wake(self._clock.now_ms())
 
-    async def _keep_up_with_commit_point(self, event_log: CommittingLog) -> None:
+    async def keep_up_with_commit_point(self, event_log: CommittingLog) -> None:
         """Repair Redis from the commit point if there has been a failover."""
         loop = self.loop
         try:
@@ -165,9 +159,7 @@ def new_decision_loop(
 
 def service_app(
     broker: RedisBroker,
-    handlers: StreamHandlers,
-    inbox: OrderedReader,
-    entries: OrderedReader,
+    handlers: DecidingService,
     routes: Iterable[tuple[str, ASGIApp]] = (),
 ) -> AsgiFastStream:
     """
@@ -176,22 +168,22 @@ def service_app(
     ``/health/live`` returns 204 while Redis responds. ``/health/ready`` returns 200 while both stream readers
     run and the log is open for writing, and otherwise 503 with the reason. ``/metrics`` serves Prometheus.
     """
-    loop = handlers.loop
+    loop, inbox, entries = handlers.loop, handlers.inbox_reader, handlers.log_reader
     service, metrics = loop.judge.service, loop.metrics
     event_log = cast("RedisLog", loop.log)
     committing = event_log if isinstance(event_log, CommittingLog) else None
     progress = ProgressReporter(event_log, {service: lambda: loop.deadlines_queued_through})
-    progress._wake_with(inbox, entries)
+    progress.wake_with(inbox, entries)
     clock = BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS)
-    metrics.tasks.add(handlers._timers, progress.task, clock)
+    metrics.tasks.add(handlers.timers, progress.task, clock)
     unregistered = metrics.gauge(
         "key_unregistered", "1 while the service's key awaits registration"
     )
-    unregistered.set_function(loop._awaits_registration)
+    unregistered.set_function(loop.awaits_registration)
     if committing is not None:
         gauge = metrics.gauge("commit_point_up", "1 while entries can be committed to the bucket")
         gauge.set_function(lambda: committing.fault is None)
-        keep_up = partial(handlers._keep_up_with_commit_point, committing)
+        keep_up = partial(handlers.keep_up_with_commit_point, committing)
         metrics.tasks.add(BackgroundTask("commit-point", keep_up, TICK_SECONDS))
 
     @asynccontextmanager

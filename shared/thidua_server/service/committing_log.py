@@ -21,7 +21,7 @@ from redis.exceptions import RedisError
 from thidua.errors import StopError
 from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed
 from thidua.log.names import parse_stream_id
-from thidua_server.redis_log.redis_log import Script, _parse_append_reply
+from thidua_server.redis_log.redis_log import Script, parse_append_reply
 from thidua_server.service.bucket import BucketUnavailableError
 from thidua_server.service.commit_point import Batch, CommitPoint, CommitPointError
 from thidua_server.service.replayed_append import describe_batch
@@ -181,7 +181,7 @@ class CommittingLog(WholeLog):
             self._is_committing = False
         if reply[0] == b"ok":
             self._next_poll = time.monotonic() + POLL_SECONDS
-            return _parse_append_reply(reply)
+            return parse_append_reply(reply)
         # The judge reads these entries from the log, and finds that it has already decided any events among them.
         if await self._replay(stored):
             await self._add_batches_after(stored.last)
@@ -201,7 +201,7 @@ class CommittingLog(WholeLog):
                     return GateClosed("Redis was behind the commit point")
             case _:
                 pass
-        return _parse_append_reply(reply)
+        return parse_append_reply(reply)
 
     async def _synchronised_tail(self) -> int:
         """Return the log's last position, after comparing Redis with the commit point if that is due."""

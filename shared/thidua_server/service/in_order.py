@@ -73,7 +73,7 @@ class OrderedReader:
     The attribute ``halted`` holds the reason for a halt, and ``beats`` counts the processed batches.
     """
 
-    _router: OrderedRouter
+    router: OrderedRouter
 
     def __init__(
         self, position: Callable[[], str], *, only_notifies: bool = False, gather: float = 0.0
@@ -81,17 +81,17 @@ class OrderedReader:
         self.halted: str | None = None
         self.beats = 0
         self._position = position
-        self._only_notifies = only_notifies
-        self._gather = gather
-        self._failures = 0
-        self._last_error: str | None = None
-        self._failed_up_to = "0-0"
-        self._wake_ups: list[asyncio.Event] = []
+        self.only_notifies = only_notifies
+        self.gather = gather
+        self.failures = 0
+        self.last_error: str | None = None
+        self.failed_up_to = "0-0"
+        self.wake_ups: list[asyncio.Event] = []
 
     @cached_property
     def subscriber(self) -> StreamBatchSubscriber:
         """The only subscriber of this reader's router."""
-        [subscriber] = self._router.subscribers
+        [subscriber] = self.router.subscribers
         return cast("StreamBatchSubscriber", subscriber)
 
     @property
@@ -107,23 +107,23 @@ class OrderedReader:
         Another replica may process the batch, and this reader may then receive nothing for a long time.
         Recovery is therefore detected from the stream position and not from the next successful batch.
         """
-        if self._last_error is None or parse_stream_id(self._position()) >= parse_stream_id(
-            self._failed_up_to
+        if self.last_error is None or parse_stream_id(self._position()) >= parse_stream_id(
+            self.failed_up_to
         ):
             return None
-        return self._last_error
+        return self.last_error
 
     def rewind(self) -> None:
         """Reset the subscriber to the last position that was actually processed."""
         self.subscriber.last_id = self._position()
 
     @cached_property
-    def _most(self) -> int | None:
+    def most(self) -> int | None:
         # FastStream copies the StreamSub at every access.
         return self.subscriber.stream_sub.max_records
 
-    def _wake_tasks(self) -> None:
-        for wake_up in self._wake_ups:
+    def wake_tasks(self) -> None:
+        for wake_up in self.wake_ups:
             wake_up.set()
 
 
@@ -133,7 +133,7 @@ class OrderedRouter(RedisRouter):
     def __init__(self, reader: OrderedReader) -> None:
         middleware = partial(InOrderMiddleware, reader=reader)
         super().__init__(middlewares=[middleware], parser=_wrap_batch)
-        reader._router = self
+        reader.router = self
 
 
 class InOrderMiddleware(BaseMiddleware):
@@ -161,7 +161,7 @@ class InOrderMiddleware(BaseMiddleware):
             return
         with in_trace(_single_entry_traceparent(msg)):
             # Before too, because a handler may pause after it has processed the entries.
-            reader._wake_tasks()
+            reader.wake_tasks()
             try:
                 await call_next(msg)
             except StopError as error:
@@ -183,7 +183,7 @@ class InOrderMiddleware(BaseMiddleware):
                 log.exception("follower_failed", stream=self.msg["channel"])
             else:
                 await self._go_on()
-            reader._wake_tasks()
+            reader.wake_tasks()
 
     def _halt(self, reason: str) -> None:
         self._reader.halted = reason
@@ -191,10 +191,10 @@ class InOrderMiddleware(BaseMiddleware):
 
     async def _retry(self, error: Exception) -> None:
         reader = self._reader
-        reader._last_error = str(error)
-        reader._failed_up_to = self.msg["message_ids"][-1].decode()
-        pause = BACK_OFF[min(reader._failures, len(BACK_OFF) - 1)]
-        reader._failures += 1
+        reader.last_error = str(error)
+        reader.failed_up_to = self.msg["message_ids"][-1].decode()
+        pause = BACK_OFF[min(reader.failures, len(BACK_OFF) - 1)]
+        reader.failures += 1
         log.warning(
             "follower_retries",
             stream=self.msg["channel"],
@@ -207,14 +207,14 @@ class InOrderMiddleware(BaseMiddleware):
 
     async def _go_on(self) -> None:
         reader = self._reader
-        reader._last_error = None
-        reader._failures = 0
+        reader.last_error = None
+        reader.failures = 0
         reader.beats += 1
-        if reader._only_notifies:
+        if reader.only_notifies:
             reader.rewind()
         count = len(self.msg["data"])
-        if reader._gather and count >= SEVERAL and count != reader._most:
-            await asyncio.sleep(reader._gather)
+        if reader.gather and count >= SEVERAL and count != reader.most:
+            await asyncio.sleep(reader.gather)
 
 
 async def _wrap_batch(raw: Any) -> RedisBatchStreamMessage:

@@ -64,7 +64,7 @@ from thidua_server.service.committing_log import CommittingLog
 from thidua_server.service.event_lines import DecisionLines
 from thidua_server.service.key_registration import date_back, find_registrations
 from thidua_server.service.metrics import DecidingMetrics
-from thidua_server.service.recall import HistoryLoader, _retry_if_archive_unreachable
+from thidua_server.service.recall import HistoryLoader, retry_if_archive_unreachable
 from thidua_server.service.tracing import BatchSpans
 
 if TYPE_CHECKING:
@@ -163,7 +163,7 @@ class DecisionLoop(Generic[S]):
                 arrivals.take(entry)
         self._order = arrivals
         if self.sandbox:
-            self.decider._earliest_ms = arrivals.earliest_ms
+            self.decider.earliest_ms = arrivals.earliest_ms
 
     async def ask_offset(self) -> None:
         """Fetch from Redis how far this service's inbox has been consumed, since another replica may have consumed more."""
@@ -246,9 +246,9 @@ class DecisionLoop(Generic[S]):
                 case Shrunk(tail=tail):
                     raise LogShrunkError(self.position, tail)
 
-    def _awaits_registration(self) -> bool:
+    def awaits_registration(self) -> bool:
         """Return whether the service's key is a new one that the authority has yet to register."""
-        return self.decider._find_kid(self.state.fold) is None
+        return self.decider.find_kid(self.state.fold) is None
 
     async def _register_own_key(self, blocked: ReadItem, waiting: Sequence[InboxItem]) -> bool:
         """
@@ -297,7 +297,7 @@ class DecisionLoop(Generic[S]):
             return (await self._decide([read]))[1]
         except ServiceKeyUnregisteredError:
             state = Phrase.KEY_WITH_STATUS(self.decider.signer.kid, "rotated")
-            return self.decider._turn_away(read, state_fault(state, Phrase.ACTIVE))
+            return self.decider.turn_away(read, state_fault(state, Phrase.ACTIVE))
 
     def _turn(self) -> AbstractAsyncContextManager[Fenced | None]:
         """Return the context in which to decide a batch. With a commit point, judges take turns, because a conflict would be costly."""
@@ -356,7 +356,7 @@ class DecisionLoop(Generic[S]):
         An event that needs the signature of the service's revoked key is turned away without a log entry.
         """
         if self.sandbox and self._order is None and self._goes_back_in_time(chunk):
-            with _retry_if_archive_unreachable():
+            with retry_if_archive_unreachable():
                 await self._load_arrival_order()
         arrivals = self._order
         if arrivals is not None:
@@ -375,7 +375,7 @@ class DecisionLoop(Generic[S]):
                 return await self._decide(chunk[:1])
             log.error("service_key_revoked", service=self.judge.service)  # noqa: TRY400 - no bug to trace
             state = Phrase.KEY_WITH_STATUS(str(error), "revoked")
-            return chunk, self.decider._turn_away(chunk[0], state_fault(state, Phrase.ACTIVE))
+            return chunk, self.decider.turn_away(chunk[0], state_fault(state, Phrase.ACTIVE))
         if arrivals is None or len(chunk) == 1 or arrivals.allows(e.new.raw for e in batch.entries):
             return chunk, batch
         return await self._decide(chunk[:1])
@@ -449,7 +449,7 @@ class DecisionLoop(Generic[S]):
                 deadline_ms = self._deadlines.get(subject)
                 past = deadline_ms if deadline_ms is not None and deadline_ms <= now_ms else 0
                 # A wake-up that the service cannot sign for would hold up the events behind it.
-                if not self._awaits_registration() and await self.log.wake(
+                if not self.awaits_registration() and await self.log.wake(
                     self.judge.service, subject, past, sandbox=self.sandbox
                 ):
                     self._woken[subject] = head

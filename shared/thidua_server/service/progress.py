@@ -64,10 +64,10 @@ class ProgressReporter:
         """Report the consumers' log positions periodically until cancelled."""
         await self.task.repeat()
 
-    def _wake_with(self, *followers: OrderedReader) -> None:
+    def wake_with(self, *followers: OrderedReader) -> None:
         """Poll quickly whenever one of the *followers* receives entries."""
         for follower in followers:
-            follower._wake_ups.append(self._wake_up)
+            follower.wake_ups.append(self._wake_up)
 
     async def _poll(self) -> None:
         if self.task.is_active and next(self._polls) % ASK_EVERY:

@@ -44,7 +44,7 @@ class NotRecalledError(RetryError):
 
 
 @contextmanager
-def _retry_if_archive_unreachable() -> Iterator[None]:
+def retry_if_archive_unreachable() -> Iterator[None]:
     """
     Convert the error for an unreachable archive into one that causes a retry.
 
@@ -108,7 +108,7 @@ class HistoryLoader(Generic[S]):
                 try:
                     return question()
                 except CycleAtRestError as missing:
-                    with _retry_if_archive_unreachable():
+                    with retry_if_archive_unreachable():
                         await self._replay_cycle(missing.subject)
                     recalled.append(missing.subject)
         finally:
@@ -136,10 +136,10 @@ class HistoryLoader(Generic[S]):
             if item.dry:
                 ids.append(id_key(envelope.source, envelope.id))
             if event is not None and isinstance(event.data, ClockCorrected):
-                with _retry_if_archive_unreachable():
+                with retry_if_archive_unreachable():
                     await self._load_arrival_times()
         if links:
-            with _retry_if_archive_unreachable():
+            with retry_if_archive_unreachable():
                 await self._load_event_hashes_by_sequence(links)
         if ids:
             state.ids |= await self._log.used(ids)

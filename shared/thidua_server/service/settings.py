@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pydantic.fields import FieldInfo
 
 
-class _FileSettingsSource(PydanticBaseSettingsSource):
+class FileSettingsSource(PydanticBaseSettingsSource):
     """A settings source that reads each value from the file named by ``THIDUA_<NAME>_FILE``, such as a Docker secret."""
 
     def __call__(self) -> dict[str, Any]:
@@ -107,4 +107,4 @@ class Settings(BaseSettings):
         file_secret_settings: PydanticBaseSettingsSource,  # noqa: ARG003 - required by the base class
     ) -> tuple[PydanticBaseSettingsSource, ...]:
         """Return the sources in order of precedence: arguments, files, then variables. ``.env`` files are never read."""
-        return init_settings, _FileSettingsSource(settings_cls), env_settings
+        return init_settings, FileSettingsSource(settings_cls), env_settings

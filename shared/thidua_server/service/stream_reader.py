@@ -16,19 +16,13 @@ from redis.exceptions import ConnectionError as RedisConnectionError
 from redis.exceptions import TimeoutError as RedisTimeoutError
 
 from thidua_server.redis_log.replication import ReplicatedRedis
-from thidua_server.service.in_order import BACK_OFF as BACK_OFF
 from thidua_server.service.in_order import (
     BATCHES_WITHOUT_GROUP,
     OrderedReader,
     OrderedRouter,
+    RawEntry,
     raw_entries,
 )
-from thidua_server.service.in_order import POLL_MS as POLL_MS
-from thidua_server.service.in_order import SEVERAL as SEVERAL
-from thidua_server.service.in_order import TRACEPARENT as TRACEPARENT
-from thidua_server.service.in_order import RawEntry as RawEntry
-from thidua_server.service.in_order import log as log
-from thidua_server.service.in_order import traces_of as traces_of
 from thidua_server.service.redis_connections import translate_closed_sockets
 from thidua_server.service.sentinel import SentinelUrl, is_sentinel_url
 from thidua_server.service.sentinel_client import SentinelBroker, new_sentinel_client

@@ -298,7 +298,7 @@ def test_a_file_with_several_versions_of_an_item_is_a_repeat_as_a_whole(
     def send(summaries):
         file = [Outgoing.of("report-submitted", CYCLE, report(summary)) for summary in summaries]
         with client._open_sender(10) as sender:
-            return sender._queue_all(file)
+            return sender.queue_all(file)
 
     send(first)
 

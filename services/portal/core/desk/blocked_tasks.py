@@ -22,7 +22,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Role
 from thidua.contracts.declared import BY_WORD
 from thidua.deciding import Refused
-from thidua.deciding.offers import _try_candidate
+from thidua.deciding.offers import try_candidate
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -237,7 +237,7 @@ class _Search:
             return None
         fold = self._ledger.folds[service_of(offer.data.TYPE) or ""]
         source = self._source(office)
-        tried = _try_candidate(fold.judge, fold.view(), offer, source, self._at)
+        tried = try_candidate(fold.judge, fold.view(), offer, source, self._at)
         if tried is None:
             return None
         judged, refusal = tried

@@ -77,8 +77,8 @@ class DisplayNames:
     def __init__(
         self, ledger: Ledger, read: ReadSnapshot, formatter: Formatter, subject: str, now: datetime
     ) -> None:
-        self._ledger, self._read, self._formatter = ledger, read, formatter
-        self._subject, self._day = subject, local_day(now)
+        self.ledger, self.read, self.formatter = ledger, read, formatter
+        self._subject, self.naming_day = subject, local_day(now)
         self.cycle = subject if parse_subject(subject).is_cycle else None
         self._events: dict[str, TimelineEntry] = {}
 
@@ -88,9 +88,9 @@ class DisplayNames:
             case "unit":
                 return self.units
             case "cluster":
-                return self._ledger.clusters(parse_subject(self._subject).authority)
+                return self.ledger.clusters(parse_subject(self._subject).authority)
             case "authority":
-                others = set(self._ledger.authorities()) - {parse_subject(self._subject).authority}
+                others = set(self.ledger.authorities()) - {parse_subject(self._subject).authority}
                 return self._unit_names(others)
             case "tied":
                 return self._unit_names(self._tied_units)
@@ -98,7 +98,7 @@ class DisplayNames:
                 return self.titles
             case "about":
                 offices = {
-                    code: self._formatter.label("office", code) for code in ("chair", "deputy")
+                    code: self.formatter.label("office", code) for code in ("chair", "deputy")
                 }
                 return {**self.titles, **offices}
             case "criterion":
@@ -114,14 +114,14 @@ class DisplayNames:
             case "holder":
                 authority = parse_subject(self._subject).authority
                 units = {f"/units/{code}": name for code, name in self.units.items()}
-                return {f"/authorities/{authority}": self._formatter.name(authority), **units}
+                return {f"/authorities/{authority}": self.formatter.name(authority), **units}
             case "recorder":
                 authority = parse_subject(self._subject).authority
-                return {authority: self._formatter.name(authority), **self.units}
+                return {authority: self.formatter.name(authority), **self.units}
             case "scorer":
                 return self.scorers
             case "document":
-                usual = {kind: name[self._formatter.english] for kind, name in PAPERS.items()}
+                usual = {kind: name[self.formatter.english] for kind, name in PAPERS.items()}
                 return usual | self.dossier_document_names
             case _:
                 return {}
@@ -130,17 +130,19 @@ class DisplayNames:
         """Return the name of the number *year* in a task's event, with the values that were *entered* in its form."""
         data = task.offer.data.model_dump(mode="json", exclude_none=True) | dict(entered or {})
         return joint_span(
-            event_year_kinds(self._read, task.event_name, self._subject, data, year), year
+            event_year_kinds(self.read, task.event_name, self._subject, data, year), year
         )
 
     def year_options(
         self, task: Task, entered: Mapping[str, Any] | None = None
     ) -> Mapping[str, str]:
         """Return the years that a task's form offers by name, or nothing if they are typed as numbers."""
-        years = range(self._day.year - _YEARS_OFFERED, self._day.year + _YEARS_OFFERED + 1)
+        years = range(
+            self.naming_day.year - _YEARS_OFFERED, self.naming_day.year + _YEARS_OFFERED + 1
+        )
         if entered is None and {"year", "year_kind"} <= task.offer.asked:
             # Such a form can state either kind, and takes its years from old records.
-            years = range(self._day.year - _YEARS_ON_RECORD, years.stop)
+            years = range(self.naming_day.year - _YEARS_ON_RECORD, years.stop)
             return {
                 name: f"{self.label('year kind', code)} {name}"
                 for year in years
@@ -151,48 +153,48 @@ class DisplayNames:
 
     def use_cluster_terms(self, ours: str) -> str:
         """Replace the standard terms in a Vietnamese label with the cluster's own terms."""
-        return self._formatter.terms.say(ours)
+        return self.formatter.terms.say(ours)
 
     def label(self, kind: str, code: str) -> str:
         """Return the display label of a *code*, such as a status or an option, of the given kind."""
-        return self._formatter.label(kind, code) if kind in WORDS else code
+        return self.formatter.label(kind, code) if kind in WORDS else code
 
     @cached_property
     def units(self) -> Mapping[str, str]:
         """The names of the cluster's members, or of all units in the registry."""
-        registry = self._ledger.registry(parse_subject(self._subject).authority)
+        registry = self.ledger.registry(parse_subject(self._subject).authority)
         if self.cycle is not None:
-            return self._unit_names(self._ledger.members(self.cycle, self._day))
+            return self._unit_names(self.ledger.members(self.cycle, self.naming_day))
         # The registry is in memory, and can hold a thousand units.
-        english, latest = self._formatter.english, {}
+        english, latest = self.formatter.english, {}
         for code, unit in sorted(registry.units.items()):
-            name = name_on(unit.names, self._day)
+            name = name_on(unit.names, self.naming_day)
             latest[code] = (english and name.name_en) or name.short_vi
         return sorted_by_name(latest)
 
     def _unit_names(self, codes: Iterable[str]) -> dict[str, str]:
-        return sorted_by_name({code: self._formatter.name(code) for code in sorted(codes)})
+        return sorted_by_name({code: self.formatter.name(code) for code in sorted(codes)})
 
     @cached_property
     def scorers(self) -> Mapping[str, str]:
         """The names of the members and, after them, of the other units if the regulation lets those score."""
-        registry = self._ledger.registry(parse_subject(self._subject).authority)
+        registry = self.ledger.registry(parse_subject(self._subject).authority)
         regulation = regulation_in_force(registry, Frame(self.cycle)) if self.cycle else None
         if regulation is None or not regulation.outside_scorers:
             return self.units
-        others = (code for code, unit in registry.units.items() if unit.exists(self._day))
+        others = (code for code, unit in registry.units.items() if unit.exists(self.naming_day))
         return {**self.units, **self._unit_names(others)}
 
     @cached_property
     def _tied_units(self) -> frozenset[str]:
         """The units that are still tied in one of the cycle's ballots."""
-        known = read_ties_by_ballot(self._read, self.cycle).values() if self.cycle else ()
+        known = read_ties_by_ballot(self.read, self.cycle).values() if self.cycle else ()
         return frozenset(unit for tie in known if not tie.chosen for unit in tie.among)
 
     @cached_property
     def titles(self) -> Mapping[str, str]:
         """The names of the year's titles and commendations, by code."""
-        registry = self._ledger.registry(parse_subject(self._subject).authority)
+        registry = self.ledger.registry(parse_subject(self._subject).authority)
         if self.cycle is None:
             regulations = (*registry.regulations.values(), *registry.group_regulations.values())
             year = max((regulation.year for regulation in regulations), default=0)
@@ -200,7 +202,7 @@ class DisplayNames:
         # A batch names the titles of a hundred cycles, so they come from memory and not from a query each.
         in_force, english = (
             regulation_in_force(registry, Frame(self.cycle)),
-            self._formatter.english,
+            self.formatter.english,
         )
         titles = in_force.titles if in_force else ()
         return {title.code: title.name_en if english else title.name_vi for title in titles}
@@ -211,20 +213,20 @@ class DisplayNames:
         if self.cycle is None:
             return {}
         subject = parse_subject(self.cycle)
-        requirements = self._ledger.registry(subject.authority).papers.get(subject.year)
+        requirements = self.ledger.registry(subject.authority).papers.get(subject.year)
         return {paper.kind: paper.name_vi for paper in requirements.papers} if requirements else {}
 
     @cached_property
     def criteria(self) -> Mapping[str, str]:
         """The names of the scoring criteria, by code."""
-        rulebook = self._ledger.frame(self._subject).rulebook
+        rulebook = self.ledger.frame(self._subject).rulebook
         lines = rulebook.scoring.lines.values() if rulebook is not None else ()
         return {line.code: f"{line.code} {line.name_vi}" for line in lines}
 
     @cached_property
     def ballots(self) -> Mapping[str, str]:
         """The title or office that each ballot of the cycle decides, by ballot code."""
-        opened = list_ballots(self._read, self.cycle) if self.cycle else []
+        opened = list_ballots(self.read, self.cycle) if self.cycle else []
         about = self.options("about")
         return {ballot.ballot: about.get(ballot.about, ballot.about) for ballot in opened}
 
@@ -235,7 +237,7 @@ class DisplayNames:
 
         The fields for a measured value are hidden if no scoring criterion uses one.
         """
-        rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
+        rulebook = self.ledger.frame(self._subject).rulebook if self.cycle else None
         lines = rulebook.scoring.criteria if rulebook is not None else ()
         return (
             frozenset()
@@ -246,40 +248,40 @@ class DisplayNames:
     def heading(self, kind: str, code: str) -> str:
         """Return the heading of a table row; a criterion's heading includes its maximum points."""
         name = self.options(kind).get(code, code)
-        rulebook = self._ledger.frame(self._subject).rulebook if kind == "criterion" else None
+        rulebook = self.ledger.frame(self._subject).rulebook if kind == "criterion" else None
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
         line = next((item for item in criteria if item.code == code), None)
         if line is None:
             return name
-        t, most = self._formatter.t, self._formatter.points(str(line.maximum))
+        t, most = self.formatter.t, self.formatter.points(str(line.maximum))
         shown = t("; cần ghi chú hoặc tệp", "; needs a note or a file") if line.evidence else ""
         if line.target is not None:
-            target = self._formatter.points(str(line.target))
+            target = self.formatter.points(str(line.target))
             shown += f"; {t('theo tỷ lệ số đo so với', 'in proportion to the measured value out of')} {target}"
         return f"{name} ({t('tối đa', 'at most')} {most}{shown})"
 
     @cached_property
     def criterion_notes(self) -> Mapping[str, RowNote]:
         """The section and scoring guidance of each criterion, by code."""
-        rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
+        rulebook = self.ledger.frame(self._subject).rulebook if self.cycle else None
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
-        return criterion_notes(criteria, self._formatter.t("Nhóm", "Group"))
+        return criterion_notes(criteria, self.formatter.t("Nhóm", "Group"))
 
     def describe_adjustment(self, unit: str, code: str) -> str | None:
         """Return the kind and amount of a unit's bonus or penalty points, or else the name of the bonus item with this code."""
-        recorded = read_unit_scores(self._read, self.cycle, unit).adjustments if self.cycle else []
+        recorded = read_unit_scores(self.read, self.cycle, unit).adjustments if self.cycle else []
         found = next((item for item in recorded if item["adjustment"] == code), None)
         if found is None:
-            rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
+            rulebook = self.ledger.frame(self._subject).rulebook if self.cycle else None
             items = rulebook.scoring.adjustments.values() if rulebook else ()
             return next((item.name_vi for item in items if item.code == code), None)
-        kind = self._formatter.inline_label("ground", found["kind"])
-        return f"{kind} {self._formatter.points(found['points'])}"
+        kind = self.formatter.inline_label("ground", found["kind"])
+        return f"{kind} {self.formatter.points(found['points'])}"
 
     @cached_property
     def targets(self) -> Mapping[str, str]:
         """The names of the pledge's targets, by code."""
-        cycle_pledge = find_pledge(self._read, self.cycle) if self.cycle else None
+        cycle_pledge = find_pledge(self.read, self.cycle) if self.cycle else None
         return (
             {}
             if cycle_pledge is None
@@ -289,25 +291,25 @@ class DisplayNames:
     @cached_property
     def examples(self) -> Mapping[str, str]:
         """The names of the good practices that units reported in the cycle, by code."""
-        reported = list_good_practice_examples(self._read, self.cycle) if self.cycle else []
+        reported = list_good_practice_examples(self.read, self.cycle) if self.cycle else []
         return {example.example: example.name_vi for example in reported}
 
     @cached_property
     def classes(self) -> Mapping[str, str]:
         """The names of the cycle's performance classes, which also serve as their codes."""
-        known = read_performance_classes(self._read, self.cycle) if self.cycle else None
+        known = read_performance_classes(self.read, self.cycle) if self.cycle else None
         return {item["name_vi"]: item["name_vi"] for item in known.classes} if known else {}
 
     @cached_property
     def commendations(self) -> Mapping[str, Commendation]:
         """The ad hoc and thematic commendations proposed in the cycle, by code."""
-        proposals = list_commendations(self._read, self.cycle) if self.cycle else []
+        proposals = list_commendations(self.read, self.cycle) if self.cycle else []
         return {proposal.commendation: proposal for proposal in proposals}
 
     @cached_property
     def inspections(self) -> Mapping[tuple[str, str], str]:
         """The place of each inspection and the text of each shortcoming, keyed by inspection and shortcoming code."""
-        known = list_inspections(self._read, self.cycle) if self.cycle else []
+        known = list_inspections(self.read, self.cycle) if self.cycle else []
         places = {(inspection.inspection, ""): inspection.place for inspection in known}
         return places | {
             (inspection.inspection, shortcoming.shortcoming): shortcoming.found
@@ -324,8 +326,8 @@ class DisplayNames:
         known = {**self.scorers, **self.titles, **self.criteria, **self.targets, **self.ballots}
         known |= self.examples
         if self.cycle is not None:
-            for conference in list_conferences(self._read, self.cycle):
-                known[conference.conference] = self._formatter.t(
+            for conference in list_conferences(self.read, self.cycle):
+                known[conference.conference] = self.formatter.t(
                     "Hội nghị của cụm", "The cluster's conference"
                 )
                 known |= {
@@ -344,32 +346,32 @@ class DisplayNames:
         creates = ABOUT[BY_WORD[event].TYPE].creates if event else None
         new_code = str(data.get(creates or "", ""))
         return (
-            {new_code: self._formatter.t("mới", "new"), **display_names}
+            {new_code: self.formatter.t("mới", "new"), **display_names}
             if new_code
             else display_names
         )
 
     def load_events(self, digests: Collection[str]) -> None:
         """Load several events with one query, so that describing each of them afterwards needs no query of its own."""
-        self._events |= timeline_entries_by_hash(self._read, self._subject, digests)
+        self._events |= timeline_entries_by_hash(self.read, self._subject, digests)
 
     def describe_event(self, digest: str) -> str:
         """Return the description of the event with this hash, or the hash if the read models do not have it yet."""
-        record = self._events.get(digest) or find_timeline_entry(self._read, event=digest)
+        record = self._events.get(digest) or find_timeline_entry(self.read, event=digest)
         if record is None:
             return digest
-        return f"{self._formatter.t(record.vi, record.en)} ({self._formatter.timestamp(record.rx)})"
+        return f"{self.formatter.t(record.vi, record.en)} ({self.formatter.timestamp(record.rx)})"
 
     def form_background_context(self, task: Task) -> dict[str, Any]:
         """Return the background information shown above a task's form."""
         if self.cycle is None:
             return {}
         if task.event_name in _PLEDGE_EVENTS:
-            return {"pledge": find_pledge(self._read, self.cycle)}
+            return {"pledge": find_pledge(self.read, self.cycle)}
         if contested := self._contested_criterion(task):
             unit, criterion = contested
-            lines = read_unit_scores(self._read, self.cycle, unit).criteria
-            rulebook = self._ledger.frame(self._subject).rulebook
+            lines = read_unit_scores(self.read, self.cycle, unit).criteria
+            rulebook = self.ledger.frame(self._subject).rulebook
             line = rulebook.scoring.lines.get(criterion) if rulebook is not None else None
             return {
                 "score": next((score for score in lines if score.criterion == criterion), None),
@@ -377,23 +379,21 @@ class DisplayNames:
             }
         match task.offer.data:
             case b.ScoresAccepted(ranking=version) | b.RankingApproved(ranking=version):
-                return {"ranking": find_ranking(self._read, self.cycle, version)}
+                return {"ranking": find_ranking(self.read, self.cycle, version)}
             case b.ConferenceOpened(conference=name):
-                return {
-                    "convened": self._read.first(conferences, cycle=self.cycle, conference=name)
-                }
+                return {"convened": self.read.first(conferences, cycle=self.cycle, conference=name)}
             case _:
                 pass
         if task.event_name == b.HandsRecorded.word():
-            rulebook = self._ledger.frame(self._subject).rulebook
+            rulebook = self.ledger.frame(self._subject).rulebook
             return {
                 "most": self.max_choices(task),
                 "self_vote": rulebook and rulebook.voting.self_vote,
             }
         context: dict[str, Any] = {"most": self.max_choices(task)}
         if task.event_name == c.CommendationProposed.word():
-            frame = self._ledger.frame(self._subject)
-            regulation = regulation_in_force(self._ledger.registry(frame.authority), frame)
+            frame = self.ledger.frame(self._subject)
+            regulation = regulation_in_force(self.ledger.registry(frame.authority), frame)
             titles = regulation.titles if regulation else ()
             context["recipients"] = {
                 title.code: [holder for holder in get_args(Holder) if title.may_be_held_by(holder)]
@@ -407,7 +407,7 @@ class DisplayNames:
             case ScoreProtestedV3(unit=unit, criterion=criterion):
                 return unit, criterion
             case ProtestResolvedV2(unit=unit, protest=name) if self.cycle:
-                row = find_protest(self._read, self.cycle, unit, name)
+                row = find_protest(self.read, self.cycle, unit, name)
                 return (unit, row["criterion"]) if row and row["criterion"] else None
             case _:
                 return None
@@ -422,14 +422,14 @@ class DisplayNames:
         data = task.offer.data
         if isinstance(data, b.BallotOpened) and data.about == "deputy" and data.for_year:
             cycle = f"{parse_subject(self._subject).cluster_path}/{data.for_year}"
-            holders = {seat.holder for seat in self._ledger.seats(cycle, self._day)}
+            holders = {seat.holder for seat in self.ledger.seats(cycle, self.naming_day)}
             barred = holders.difference(data.nominees)
             free = {code: name for code, name in self.units.items() if code not in barred}
             return lambda kind: free if kind == "unit" else self.options(kind)
         commendation = event_field(task.offer.data, "commendation")
         if commendation is None:
             return self.options
-        allowed = self._ledger.commendation_titles(self._subject, commendation)
+        allowed = self.ledger.commendation_titles(self._subject, commendation)
         titles = {code: name for code, name in self.titles.items() if code in allowed}
         return lambda kind: titles if kind == "title" else self.options(kind)
 
@@ -440,12 +440,12 @@ class DisplayNames:
         Return ``None`` if voters answer separately for each nominee.
         """
         name = event_field(task.offer.data, "ballot")
-        opened = list_ballots(self._read, self.cycle) if self.cycle and name else []
+        opened = list_ballots(self.read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
         if about is None:
             return None
         # A ballot keeps the rulebook under which it was opened.
-        rulebook = find_rulebook(self._read, self._subject, about.rulebook)
+        rulebook = find_rulebook(self.read, self._subject, about.rulebook)
         if rulebook is None:
             return None
         questions = rulebook.rules.voting.questions
@@ -456,23 +456,23 @@ class DisplayNames:
 def task_title(task: Task, names: DisplayNames) -> str:
     """Return a task's display title, which names the action and what it applies to."""
     if task.original is not None:
-        kind, t = task.original.data, names._formatter.t
+        kind, t = task.original.data, names.formatter.t
         label = t(*correction_task_label(task))
         if not task.is_correction and kind.word() in FINAL_RESULTS:
             return label
         return f"{label}: {t(event_name(kind.TYPE, 'vi'), event_name(kind.TYPE, 'en'))}"
-    language = "en" if names._formatter.english else "vi"
+    language = "en" if names.formatter.english else "vi"
     data = task.offer.data
     action = instruction(data.TYPE, language)
     if (
         task.event_name in RESUBMISSION_TITLES
-        and position_of_replaced_submission(names._read, task) is not None
+        and position_of_replaced_submission(names.read, task) is not None
     ):
-        action = RESUBMISSION_TITLES[task.event_name][names._formatter.english]
+        action = RESUBMISSION_TITLES[task.event_name][names.formatter.english]
     if filling := _action_on_vacated_seat(task, names):
         action = filling.en if language == "en" else filling.vi
     if language == "vi":
-        action = names._formatter.terms.say(action)
+        action = names.formatter.terms.say(action)
     parts = (
         _title_text_for_field(task, names, member)
         for member in _DISTINGUISHING_FIELDS
@@ -481,7 +481,7 @@ def task_title(task: Task, names: DisplayNames) -> str:
     details = ", ".join(part for part in parts if part)
     if isinstance(data, CycleOpened):
         # Name the year being opened, because the page belongs to a different year.
-        details = names._formatter.year_span(task.offer.subject)
+        details = names.formatter.year_span(task.offer.subject)
     if isinstance(data, b.MinutesIssued | b.ConferenceClosed | b.ConferenceTakenOver):
         details = _by_election_meeting(task.offer.subject, data.conference, names)
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
@@ -489,11 +489,11 @@ def task_title(task: Task, names: DisplayNames) -> str:
 
 def _by_election_meeting(cycle: str, name: str, names: DisplayNames) -> str:
     """Return the words that tell a by-election's meeting from the year-end conference, which needs none."""
-    if read_meeting_kinds(names._read, cycle).get(name) != "by-election":
+    if read_meeting_kinds(names.read, cycle).get(name) != "by-election":
         return ""
-    meeting = next(one for one in list_conferences(names._read, cycle) if one.conference == name)
-    day = names._formatter.format_date(meeting.sitting_starts)
-    return names._formatter.t(f"bầu bổ sung ngày {day}", f"the by-election of {day}")
+    meeting = next(one for one in list_conferences(names.read, cycle) if one.conference == name)
+    day = names.formatter.format_date(meeting.sitting_starts)
+    return names.formatter.t(f"bầu bổ sung ngày {day}", f"the by-election of {day}")
 
 
 def _action_on_vacated_seat(task: Task, names: DisplayNames) -> Bilingual | None:
@@ -508,7 +508,7 @@ def _action_on_vacated_seat(task: Task, names: DisplayNames) -> Bilingual | None
             action = Bilingual("tổ chức bầu bổ sung", "hold a by-election")
         case _:
             return None
-    seats = names._ledger.seats(cycle, names._day)
+    seats = names.ledger.seats(cycle, names.naming_day)
     return action if any(seat.office == wanted and seat.is_vacated for seat in seats) else None
 
 
@@ -526,7 +526,7 @@ def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str |
     if member in {"kind", "mode"}:
         return names.label(field_words(task.event_name, (member,)).codes, code)
     if member == "period":
-        return names._formatter.terms.period(code)
+        return names.formatter.terms.period(code)
     if member == "inspection":
         return names.inspections.get((code, event_field(task.offer.data, "shortcoming", "")))
     if member == "commendation":

@@ -104,7 +104,7 @@ class Formatter:
         self.root = "/en" if self.english else ""
         self._names = get_name_lookup(read) if read else None
         self._read = read
-        self._day: date | None = None
+        self.naming_day: date | None = None
         self._record_subject = cycle
         self._scope = scope = cluster or (
             cycle if cycle and parse_subject(cycle).is_cycle else None
@@ -151,7 +151,7 @@ class Formatter:
     def with_names_on(self, day: date | None) -> Formatter:
         """Return a copy that names units as on *day*, or else as on the day of the last log entry."""
         dated = copy(self)
-        dated._day = day
+        dated.naming_day = day
         return dated
 
     def year(self, year: int) -> str:
@@ -270,14 +270,18 @@ class Formatter:
         """Return the short name of a unit, cluster or authority, or its English name on an English page if it has one."""
         if self._names is None:
             return code
-        return self._names.name_in_text(code, self._day, english=self.english)
+        return self._names.name_in_text(code, self.naming_day, english=self.english)
 
     def _lacks_english_name(self, code: str) -> bool:
         return self._names is not None and not self._names.has_english_name(code)
 
     def full_name(self, code: str) -> str:
         """Return the full name of a unit, an authority, or a cluster given as ``<authority>/<cluster>``."""
-        return self._names.full_name(code, self._day, english=self.english) if self._names else code
+        return (
+            self._names.full_name(code, self.naming_day, english=self.english)
+            if self._names
+            else code
+        )
 
     def sort_by_name(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units or clusters, sorted by name."""
@@ -317,7 +321,7 @@ class Formatter:
         """Return the display name of an event's ``source``."""
         if not source or self._names is None:
             return NOTHING
-        return publisher_display_name(source, self._names, self.language, self._day)
+        return publisher_display_name(source, self._names, self.language, self.naming_day)
 
     def format_date(self, raw: str | None) -> str:
         """Format a date, or the local date of a timestamp."""

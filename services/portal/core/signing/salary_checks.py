@@ -83,7 +83,7 @@ def _repriced_rewards(request: DeskRequest, before: Registry, after: Registry) -
                 f"{title}, {formatter.name(reward.unit)} ({reward.decision}, {formatter.money(reward.amount)})"
             )
     staff = formatter.t("Khen thưởng cá nhân, tập thể", "Staff titles")
-    for one in before._honours_in_force():
+    for one in before.honours_in_force():
         salary = after.salary(one.decided_on)
         if one.reward and salary not in {None, one.salary, before.salary(one.decided_on)}:
             names.append(

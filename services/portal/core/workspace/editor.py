@@ -134,11 +134,11 @@ class YearEditor:
 
     def create_unedited(self) -> YearEditor:
         """Return an editor of the recorded values alone. A tab's cells must be declared there first."""
-        self._state.unedited = YearEditor(
+        self.state.unedited = YearEditor(
             self.request, self.live, self.cycle, {}, self.unit, self.page
         )
         self.unedited.edited_keys = self.edited_keys
-        self.unedited._state.recorded = self.recorded
+        self.unedited.state.recorded = self.recorded
         self.unedited.is_typing_error = self.is_typing_error
         return self.unedited
 
@@ -151,7 +151,7 @@ class YearEditor:
             self._is_computing_facts = False
 
     @property
-    def _state(self) -> _EditorState:
+    def state(self) -> _EditorState:
         if self._is_computing_facts:
             message = "Facts cannot use the editor. Read the value where the cells are declared."
             raise RuntimeError(message)
@@ -159,48 +159,48 @@ class YearEditor:
 
     @property
     def request(self) -> DeskRequest:
-        return self._state.request
+        return self.state.request
 
     @property
     def live(self) -> LiveLedger:
-        return self._state.live
+        return self.state.live
 
     @property
     def draft(self) -> Draft:
-        return self._state.draft
+        return self.state.draft
 
     @property
     def formatter(self) -> Formatter:
-        return self._state.formatter
+        return self.state.formatter
 
     @property
     def recorded(self) -> RecordedYear:
-        return self._state.recorded
+        return self.state.recorded
 
     @property
     def unedited(self) -> YearEditor:
         """The same year with its recorded values."""
-        return self._state.unedited
+        return self.state.unedited
 
     @property
     def cells(self) -> Mapping[str, Cell]:
-        return self._state.cells
+        return self.state.cells
 
     @property
     def tab_of(self) -> Mapping[str, str]:
-        return self._state.tab_of
+        return self.state.tab_of
 
     @property
     def refused_events(self) -> list[EventData]:
-        return self._state.refused_events
+        return self.state.refused_events
 
     @property
     def ledger(self) -> Ledger:
-        return self._state.ledger
+        return self.state.ledger
 
     @ledger.setter
     def ledger(self, ledger: Ledger) -> None:
-        self._state.ledger = ledger
+        self.state.ledger = ledger
 
     @property
     def is_editing(self) -> bool:
@@ -214,7 +214,7 @@ class YearEditor:
 
     def t(self, vietnamese: str, english: str) -> str:
         """Return a text in the page's language and the cluster's terms."""
-        return self._state.formatter.t(vietnamese, english)
+        return self.state.formatter.t(vietnamese, english)
 
     @property
     def frame(self) -> Frame:
@@ -391,7 +391,7 @@ class YearEditor:
             if comparison:
                 hint = f"{self.t('Hiện là', 'Now')} {cell.display(text)}. {hint}"
             cell = replace(cell, note=hint)
-        self._state.errors.pop(key, None)
+        self.state.errors.pop(key, None)
         change = self.draft.get(key)
         is_suggested = suggested is not None and not lock_reason and self.is_editing
         if change is None and is_suggested:
@@ -409,7 +409,7 @@ class YearEditor:
         """Add a cell to the year, in place of any with the same key."""
         if not self.is_declaring:
             raise RuntimeError(f"Layout cannot declare the cell {cell.key}.")
-        state = self._state
+        state = self.state
         state.cells[cell.key] = cell
         state.tab_of[cell.key] = self.tab
         return cell
@@ -446,8 +446,8 @@ class YearEditor:
         signer cannot change the copy, unless *warns_if_locked* is false.
         """
         own, wanted = _identity(kind, recorded), _identity(kind, source.value)
-        self._state.sources[key] = wanted
-        before = self.unedited._state.sources.get(key, own)
+        self.state.sources[key] = wanted
+        before = self.unedited.state.sources.get(key, own)
         is_recorded = recorded is not None or recorded_item is not None
         apart = None if own == before else recorded
         cell = self.cell(
@@ -515,7 +515,7 @@ class YearEditor:
             value = parse_value(cell.kind, typed, cell.options)
         except ValueError:
             expected = self.t(*EXPECTED[cell.kind][:2])
-            self._state.errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
+            self.state.errors[cell.key] = ErrorMessage(expected, is_unparsable=True)
             return replace(cell, text=change.typed)
         if cell.kind == "share" and value and value.sign == cell.comparison:
             value = value._replace(op=None)
@@ -526,14 +526,14 @@ class YearEditor:
         if text == cell.recorded_text or is_same_file:
             return cell
         if cell.lock_reason:
-            self._state.errors[cell.key] = ErrorMessage(cell.lock_reason)
+            self.state.errors[cell.key] = ErrorMessage(cell.lock_reason)
         elif change.base_text not in {None, cell.recorded_text}:
             now = cell.display(cell.recorded_text) or self.t("để trống", "blank")
             message = self.t(
                 f"Người khác vừa sửa ô này thành: {now}.",
                 f"Somebody else has changed this to: {now}.",
             )
-            self._state.errors[cell.key] = ErrorMessage(message, is_conflict=True)
+            self.state.errors[cell.key] = ErrorMessage(message, is_conflict=True)
         else:
             return replace(cell, text=text, value=value, is_changed=True)
         return replace(cell, text=text)
@@ -603,11 +603,11 @@ class YearEditor:
             *(cell for cell in shown if cell.changes_with_source),
             *(shown or self.changed_cells or [*self.cells.values()]),
         )
-        self._state.errors.setdefault(cell.key, ErrorMessage(message, refusal))
+        self.state.errors.setdefault(cell.key, ErrorMessage(message, refusal))
         return False
 
     def error_of(self, cell: Cell) -> ErrorMessage | None:
-        return self._state.errors.get(cell.key)
+        return self.state.errors.get(cell.key)
 
     def locked_warning(self, cell: Cell) -> str:
         """Return the warning about a locked value that the draft would otherwise change."""
@@ -625,7 +625,7 @@ class YearEditor:
                         f"Ô này còn trống, và bên có thẩm quyền phải ghi trước. {cell.lock_reason}",
                         f"This is still blank, and another office must record it first. {cell.lock_reason}",
                     )
-                self._state.errors.setdefault(cell.key, ErrorMessage(message))
+                self.state.errors.setdefault(cell.key, ErrorMessage(message))
         return all(cell.value is not None for cell in cells)
 
     def has_values_on_behalf(self, tab: str) -> bool:
@@ -643,7 +643,7 @@ class YearEditor:
 
     @property
     def invalid_cells(self) -> list[Cell]:
-        errors = self._state.errors
+        errors = self.state.errors
         return [cell for key, cell in self.cells.items() if key in errors]
 
     @property

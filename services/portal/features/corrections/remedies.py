@@ -21,8 +21,8 @@ from thidua.contracts.remedies import (
     REMEDIES,
     Bilingual,
     Remedy,
-    _withdrawing_service,
     identifying_fields,
+    withdrawing_service,
 )
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
@@ -208,7 +208,7 @@ def _correction_and_withdrawal_tasks(
             represented=represented,
         )
     if remedy.withdrawn_by:
-        withdrawal = _WITHDRAWALS[_withdrawing_service(kind), kind.SCOPE](
+        withdrawal = _WITHDRAWALS[withdrawing_service(kind), kind.SCOPE](
             event=data.word(), item=identifying_fields(data), reason=TEXT
         )
         offer = Offer(withdrawal, event.subject, frozenset({"reason"}))

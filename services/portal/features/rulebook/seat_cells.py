@@ -91,7 +91,7 @@ class SeatCells:
         )
         self._document = basis.copy(year, self._key, self._label, lock, self._old)
         self.cells = [self.holder]
-        self._change: list[Cell] = []
+        self.change: list[Cell] = []
         """The day and the decision of a change, and the reason if it ends a term."""
         self._keeps_entry = False
         self.ends_term = False
@@ -117,7 +117,7 @@ class SeatCells:
     @property
     def successor(self) -> str | None:
         """The unit that the draft appoints after an earlier holder."""
-        return self.holder.value if self._change else None
+        return self.holder.value if self.change else None
 
     def _ask_about_change(self, chair: SeatCells | None) -> None:
         year = self._year
@@ -128,7 +128,7 @@ class SeatCells:
             and year.judge_version >= DEPUTY_PROMOTED_SINCE
         ):
             if self.holder.value:
-                self._add_change_cells(*(cell.value for cell in chair._change[:2]))
+                self._add_change_cells(*(cell.value for cell in chair.change[:2]))
             self._keeps_entry = not self.holder.value
         elif self.unit:
             answer = self._ask_mistake_or_change()
@@ -169,19 +169,19 @@ class SeatCells:
         t = year.t
         on = f"{self._label}: {t('thay đổi từ ngày', 'changed on')}"
         by = f"{self._label}: {t('theo quyết định', 'by the decision')}"
-        self._change = [
+        self.change = [
             year.cell(f"{self._key}/tu-ngay", "day", on, None, "", suggested=day),
             year.cell(f"{self._key}/quyet-dinh", "line", by, None, "", suggested=decision),
         ]
         if self.ends_term:
             why = f"{self._label}: {t('lý do cho thôi', 'why the term ends')}"
-            self._change.append(year.cell(f"{self._key}/ly-do", "line", why, None, ""))
-        self.cells += self._change
-        year.require(*self._change)
+            self.change.append(year.cell(f"{self._key}/ly-do", "line", why, None, ""))
+        self.cells += self.change
+        year.require(*self.change)
 
     def endings(self) -> Iterator[Fact]:
         if self.ends_term:
-            day, decision, reason = self._change
+            day, decision, reason = self.change
             values = {
                 "office": self.seat.office,
                 "unit": self.unit,
@@ -189,24 +189,24 @@ class SeatCells:
                 "decision": decision.value,
                 "reason": reason.value,
             }
-            cells = [self.holder, *self._change]
+            cells = [self.holder, *self.change]
             yield Fact(
                 cells,
                 b.OfficerTermEnded,
                 AUTHORITY,
                 values,
-                required_cells=self._change,
+                required_cells=self.change,
                 is_prerequisite=True,
             )
 
     def namings(self) -> Iterator[Fact]:
         """Yield the entry of the holder. Unless it was a mistake, an earlier holder's entry stays as it is."""
         own = [self._named_on, self._document]
-        if self._change or self._keeps_entry:
+        if self.change or self._keeps_entry:
             if self._old:
                 yield self._naming(self.unit, own)._replace(recorded_item=self._old)
             if self.successor:
-                change = self._change[:2]
+                change = self.change[:2]
                 fact = self._naming(self.successor, change)
                 yield fact._replace(cells=[self.holder, *change], required_cells=change)
         elif self.holder.value and (self._old or self.holder.is_changed):

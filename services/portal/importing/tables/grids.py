@@ -15,10 +15,10 @@ from services.portal.importing.tables.sheet_comments import xlsx_comments
 from services.portal.importing.tables.sheet_fonts import as_seen
 from services.portal.importing.tables.word_tables import DOCUMENT_PART, read_word_tables
 from thidua.excel import ods, xls
-from thidua.excel.book import _open_xlsx
+from thidua.excel.book import open_xlsx
 from thidua.excel.cells import CellFaultError, Shown, exact
 from thidua.excel.container import bounded, unpacked
-from thidua.excel.delimited import _decode_unicode_text, _parse_rows
+from thidua.excel.delimited import decode_unicode_text, parse_rows
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.forms import RULES_SHEET
 from thidua.excel.layout import is_total_row
@@ -57,9 +57,9 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
             grids = _workbook_grids(parts, _xlsx_sheets)
     elif _HTML_TABLE.match(raw):
         # The decoder refuses markup, which is not a form.
-        grids = read_html_tables(_decode_unicode_text(b"." + raw)[1:])
+        grids = read_html_tables(decode_unicode_text(b"." + raw)[1:])
     else:
-        text = _decode_unicode_text(raw)
+        text = decode_unicode_text(raw)
         sheet = _sheet_grid(_delimited_sheet(text))._replace(name="")
         grids = [_with_lost_columns(sheet) if sheet.width == 1 else sheet]
     parted = (part for grid in _normalised(grids) for part in _stacked_tables(grid))
@@ -171,10 +171,10 @@ def _rows_from_words(lines: list[str]) -> list[list[str]]:
 def _delimited_sheet(text: str) -> Sheet:
     """Parse delimited text or pasted rows."""
     separator = _detect_separator([line for line in text.splitlines() if line.strip()])
-    sheet, error = _parse_rows(text, separator)
+    sheet, error = parse_rows(text, separator)
     if error is not None and error.fault.code is SheetCode.FILE_DAMAGED and separator == "\t":
         # Word does not escape quotation marks in the rows that it copies.
-        sheet, error = _parse_rows(text.replace('"', "”"), separator)
+        sheet, error = parse_rows(text.replace('"', "”"), separator)
     if error is not None:
         raise WorkbookError(error.fault.code, error.fault.expected, error.fault.given)
     return sheet
@@ -203,9 +203,9 @@ def _detect_separator(lines: list[str]) -> str:
 
 
 def _xlsx_sheets(parts: dict[str, bytes]) -> Iterable[Sheet]:
-    sheets, comments = _open_xlsx(parts).sheets, xlsx_comments(parts)
+    sheets, comments = open_xlsx(parts).sheets, xlsx_comments(parts)
     for sheet in sheets:
-        sheet.facts._comments = comments.get(sheet.name, {})
+        sheet.facts.comments = comments.get(sheet.name, {})
     return sheets
 
 
@@ -257,7 +257,7 @@ def _sheet_grid(sheet: Sheet) -> Grid:
     # A comment beyond the filled cells stays visible at their edge.
     comments = tuple(
         (min(row, len(rows)) - 1, min(column, width) - 1, _THREAD_NOTICE.sub("", text))
-        for (row, column), text in sorted(sheet.facts._comments.items())
+        for (row, column), text in sorted(sheet.facts.comments.items())
     )
     displayed = tuple(
         (row - 1, column - 1, text)

@@ -8,12 +8,12 @@ from functools import cache
 from typing import TYPE_CHECKING, Final
 
 from thidua.excel.legacy import (
-    _SIGNS,
-    _UNICODE_ONLY,
-    _WORDS,
-    _is_word,
+    SIGNS,
+    UNICODE_ONLY,
+    WORDS,
     from_tcvn3,
     from_vni,
+    is_word,
     legacy_encoding,
 )
 
@@ -93,22 +93,22 @@ def _without_dittos(grid: Grid, rows: list[list[str]]) -> Grid:
 
 def _legacy_decoder(texts: Collection[str]) -> Callable[[str], str]:
     """Return the conversion for a document. One cell is too little to tell the two fonts apart, so all cells decide."""
-    plain = [text for text in texts if not _UNICODE_ONLY.search(text)]
-    words = {word for text in plain for word in _WORDS.findall(text) if not word.isascii()}
-    odd = [word for word in words if not _is_word(word) and not _SIGNS.fullmatch(word)]
-    counts = {font: sum(_is_word(font(word)) for word in odd) for font in (from_vni, from_tcvn3)}
+    plain = [text for text in texts if not UNICODE_ONLY.search(text)]
+    words = {word for text in plain for word in WORDS.findall(text) if not word.isascii()}
+    odd = [word for word in words if not is_word(word) and not SIGNS.fullmatch(word)]
+    counts = {font: sum(is_word(font(word)) for word in odd) for font in (from_vni, from_tcvn3)}
     font = max(counts, key=counts.__getitem__)
     is_legacy = counts[font] * 2 > len(odd)
     is_whole = is_legacy and counts[font] > 2 * (len(texts) - len(plain))
 
     def decode(text: str) -> str:
-        is_plain = not _UNICODE_ONLY.search(text)
+        is_plain = not UNICODE_ONLY.search(text)
         if is_whole and is_plain:
             return font(text)
         legacy = legacy_encoding(text)
         if legacy and is_legacy and is_plain:
             decoded = font(text)
-            if all(word.isascii() or _is_word(word) for word in _WORDS.findall(decoded)):
+            if all(word.isascii() or is_word(word) for word in WORDS.findall(decoded)):
                 return decoded
         return legacy.text if legacy else text
 

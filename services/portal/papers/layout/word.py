@@ -112,7 +112,7 @@ class _WordWriter:
     def _add_annex_title(self, annex: a.Annex) -> None:
         # Each annex numbers its own pages (Phụ lục I, Phần I, Mục III.1.đ), so it is a section.
         self._end_page()
-        section = self._word.add_section()._sectPr
+        section = self._word.add_section()._sectPr  # noqa: SLF001 - python-docx has no public way
         self._end_page()
         if not section.xpath("w:pgNumType"):
             section.pgMar.addnext(create_xml_element("w:pgNumType", start="1"))
@@ -269,12 +269,12 @@ def _add_rows(grid: Any, table: a.Table, rows: Sequence[Sequence[str]], *, bold:
     for cell, column in zip(blank.cells, table.columns, strict=True):
         _add_formatted_text(cell.paragraphs[0], "", size=12, bold=bold, left=not column.figures)
     for texts in rows:
-        row = deepcopy(blank._tr)
+        row = deepcopy(blank._tr)  # noqa: SLF001 - python-docx has no public way
         for run, text in zip([*row.iter(qn("w:r"))], texts, strict=True):
             if text:
                 run.text = xml_safe(text)
-        blank._tr.addprevious(row)
-    blank._tr.getparent().remove(blank._tr)
+        blank._tr.addprevious(row)  # noqa: SLF001 - python-docx has no public way
+    blank._tr.getparent().remove(blank._tr)  # noqa: SLF001 - python-docx has no public way
 
 
 def _name_in_capitals(name: str) -> str:

@@ -41,7 +41,7 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
 from thidua.client.answers import NoVerdictError, naming_certificate, read_answer
 from thidua.client.client_proof import ClientProof
-from thidua.client.door_client import DoorClient, _unreachable
+from thidua.client.door_client import DoorClient, unreachable_error
 from thidua.client.identity import DEFAULT_URL
 from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
@@ -301,7 +301,7 @@ def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
         with httpx.Client(timeout=30, auth=auth, transport=Transport()) as http:
             invitations = read_answer(http.get(url), lambda document: isinstance(document, list))
     except NoVerdictError as error:
-        raise _unreachable(url, error) from None
+        raise unreachable_error(url, error) from None
     except httpx.HTTPError as error:
         raise naming_certificate(PagesUnavailableError(url), url, error) from None
     if not isinstance(invitations, list):

@@ -34,7 +34,7 @@ def load_held_keys(folder: Path, log_keys: Sequence[NoteKey]) -> NoteSigner | No
         signer = parse_checkpoint_signer(log_keys[-1].name, path.read_bytes())
     except MalformedError:
         raise KeyMismatchError(path, log_keys[-1].vkey) from None
-    if any(one.public not in log_keys for one in signer._each):
+    if any(one.public not in log_keys for one in signer.each):
         raise KeyMismatchError(path, log_keys[-1].vkey)
     return signer
 

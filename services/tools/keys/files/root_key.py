@@ -15,7 +15,7 @@ from services.common.installation.suggestions import Installation
 from services.tools.keys.files.encrypted_copy import ENCRYPTED_KEYS, decrypted, read_passphrase
 from thidua.cli.answers import note
 from thidua.client.answers import NoVerdictError, has_fields, naming_certificate, read_answer
-from thidua.client.door_client import Publisher, _unreachable
+from thidua.client.door_client import Publisher, unreachable_error
 from thidua.client.identity import KeyFileError, read_key
 from thidua.errors import RejectError, RetryError
 from thidua.language import both, concat
@@ -158,6 +158,6 @@ def _fetch_registrations(pages_url: str, spki: str) -> list[dict[str, Any]]:
         with httpx.Client(timeout=30, transport=Transport()) as http:
             return list(read_answer(http.get(url), has_fields("keys"))["keys"])
     except NoVerdictError as error:
-        raise _unreachable(pages_url, error) from None
+        raise unreachable_error(pages_url, error) from None
     except (httpx.HTTPError, KeyError) as error:
         raise naming_certificate(KeyLookupError(pages_url), pages_url, error) from None

@@ -101,7 +101,7 @@ def _oldest_signing_key(stores: Stores) -> NoteKey:
     record = GenesisRecord.read(stores.home)
     with suppress(ThiduaError):
         if held := load_held_keys(stores.home / "keys", record.log_keys):
-            return held._each[0].public
+            return held.each[0].public
     return record.policy().log
 
 

@@ -54,8 +54,8 @@ def archive_commit_point(
         writer.write()
     if writer.size > sealed:
         checkpoint = unsigned(signer.name, writer.size, writer.root())
-        note = signer._note(checkpoint.text).encode()
-        write_whole(public / LOG_KEY, write_log_key(signer._each[0].public))
+        note = signer.as_note(checkpoint.text).encode()
+        write_whole(public / LOG_KEY, write_log_key(signer.each[0].public))
         write_whole(public / kept_path(writer.size), note)
         write_whole(public / CHECKPOINT, note)
     restoration.files, restoration.added = TileFolder(public, writer.size), []

@@ -261,7 +261,7 @@ def _run_child(channel: Connection, inherited: Iterable[Connection]) -> None:
         runpy.run_module(request.module, run_name="__main__", alter_sys=True)
     finally:
         # multiprocessing skips the exit handlers before Python 3.12.4.
-        atexit._run_exitfuncs()
+        atexit._run_exitfuncs()  # noqa: SLF001 - os._exit skips them
 
 
 def _set_process_name(name: str) -> None:

@@ -279,9 +279,7 @@ def _describe_records_depending_on_unit(code: str, registry: Registry) -> Iterat
         if unit == code
     )
     yield from (
-        Phrase.HONOURS(code, each.year)
-        for each in registry._honours_in_force()
-        if each.unit == code
+        Phrase.HONOURS(code, each.year) for each in registry.honours_in_force() if each.unit == code
     )
     yield from (
         Phrase.HONOUR_RULES(code, year)

@@ -140,7 +140,7 @@ class Judges:
                 self._deadlines[service, subject] = deadline
 
     def _find_key(self, kid: str) -> Key | None:
-        registries = self.folds["units"]._registries.values()
+        registries = self.folds["units"].registries.values()
         keys = (registry.event_key(kid) for registry in registries)
         return next((key for key in keys if key is not None), None)
 

@@ -70,7 +70,7 @@ class RepairReview:
         confirmed: Container[str],
     ) -> None:
         self._log = log
-        self._losses = losses
+        self.losses = losses
         self._copies = copies
         self._confirmed = confirmed
         self._restores = sorted({loss.restore for loss in losses}, key=lambda one: one.position)
@@ -133,7 +133,7 @@ class RepairReview:
             return wording.NEEDS_JUDGES
         if self._log.authentic.origin.startswith("sandbox/"):
             return wording.SANDBOX
-        if not all(self._find_signed_event(loss.hash) for loss in self._losses):
+        if not all(self._find_signed_event(loss.hash) for loss in self.losses):
             return wording.BARE_RECEIPT
         resent = filter(None, (self._tail.by_hash.get(one.hash) for one in self._lost))
         end = max([self._restores[-1].position, *(one.position for one in resent)])
@@ -149,7 +149,7 @@ class RepairReview:
 
     def _other_entries(self) -> Iterator[Logged]:
         """Yield the offices' entries after the backup that no receipt shows to have been lost."""
-        shown = {loss.hash for loss in self._losses}
+        shown = {loss.hash for loss in self.losses}
         for logged in self._tail.by_hash.values():
             is_of_office = logged.word != LogRestored.word() and "/services/" not in logged.source
             if is_of_office and logged.hash not in shown:

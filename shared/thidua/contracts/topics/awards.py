@@ -24,7 +24,7 @@ class QuotaSet(EventData):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="quy định số lượng",
             vi="{who} quy định tối đa {quota} “{title}” cho cụm",
@@ -58,7 +58,7 @@ class CouncilVoted(EventData):
     chair_agrees: tuple[Code, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="hội đồng biểu quyết",
             vi="Hội đồng biểu quyết “{title}” ngày {held_on}, có mặt {present}",
@@ -111,7 +111,7 @@ class AwardDecidedV2(AwardDecided):
     document: Sha256 | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="tặng khen thưởng",
             vi="{who} tặng {unit} “{award}” theo {decision}, tiền thưởng {reward} đồng",
@@ -153,7 +153,7 @@ class AwardRefused(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="không tặng khen thưởng",
             vi="{who} không tặng {unit} “{title}”: {reason}",
@@ -186,7 +186,7 @@ class AwardRevoked(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thu hồi khen thưởng",
             vi="{who} thu hồi “{award}” của {unit} theo {decision}: {reason}",
@@ -217,7 +217,7 @@ class AwardDowngraded(EventData):
     reward: Annotated[int, Field(ge=0)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thay hình thức khen thưởng",
             vi="{who} thay “{award}” của {unit} bằng “{to}” theo {decision}: {reason}",
@@ -243,7 +243,7 @@ class ResultNotified(EventData):
     notified_on: date
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thông báo kết quả",
             vi="{who} thông báo kết quả cho {units} ngày {notified_on}",

@@ -49,7 +49,7 @@ class ClassesAdopted(EventData):
         return next(reached, None)
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="quy định các mức xếp loại",
             vi="{who} quy định các mức xếp loại đơn vị của năm: {basis}",
@@ -85,7 +85,7 @@ class UnitClassed(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xếp loại đơn vị",
             vi="{who} xếp loại {unit}: {unit_class}. Lý do: {reason}",

@@ -42,7 +42,7 @@ class CommendationProposed(EventData):
     evidence: tuple[EvidenceV2, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đề nghị khen thưởng đột xuất, theo chuyên đề",
             vi="{unit} đề nghị tặng {name_vi} “{award}”: {reason}",
@@ -106,7 +106,7 @@ class CommendationDecided(EventData):
     reward: Annotated[int, Field(ge=0)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="khen thưởng đột xuất, theo chuyên đề",
             vi="{who} tặng {name_vi} “{award}” theo đề nghị của {unit}, {decision}, tiền thưởng {reward} đồng",
@@ -141,7 +141,7 @@ class CommendationRefused(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="không khen thưởng đột xuất, theo chuyên đề",
             vi="{who} không khen thưởng theo đề nghị của {unit}: {reason}",
@@ -175,7 +175,7 @@ class CommendationRevoked(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thu hồi khen thưởng đột xuất, theo chuyên đề",
             vi="{who} thu hồi khen thưởng theo đề nghị của {unit} theo {decision}: {reason}",

@@ -40,7 +40,7 @@ class ConferenceConvened(EventData):
     agenda: tuple[Text, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="triệu tập hội nghị",
             vi="{who} triệu tập hội nghị tại {place}, bắt đầu {starts}",
@@ -73,7 +73,7 @@ class ConferenceOpened(EventData):
     chair_absent: Reason | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="khai mạc hội nghị",
             vi="{who} khai mạc và chủ trì hội nghị",
@@ -106,7 +106,7 @@ class ConferenceAdjourned(EventData):
     resumes: Moment | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="hoãn hội nghị",
             vi="{who} hoãn hội nghị: {reason}",
@@ -140,7 +140,7 @@ class ConferenceTakenOver(EventData):
     chair_absent: Reason | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thay người chủ trì hội nghị",
             vi="{who} chủ trì hội nghị từ lúc này",
@@ -168,7 +168,7 @@ class AttendanceRecorded(EventData):
     absent: tuple[Code, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="điểm danh",
             vi="{who} điểm danh hội nghị: có mặt {present}",
@@ -214,7 +214,7 @@ class CountingBoardElected(EventData):
     members: Annotated[tuple[BoardMember, ...], Field(min_length=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bầu ban kiểm phiếu",
             vi="Hội nghị bầu ban kiểm phiếu: {members}",
@@ -246,7 +246,7 @@ class ScoresAccepted(EventData):
     ranking: Version
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thông qua kết quả chấm điểm",
             vi="Hội nghị thông qua kết quả chấm điểm theo bảng xếp hạng phiên bản {ranking}",
@@ -277,7 +277,7 @@ class RankingApproved(EventData):
     ranking: Version
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thông qua xếp hạng",
             vi="{who} thông qua bảng xếp hạng phiên bản {ranking}",
@@ -324,7 +324,7 @@ class MinutesIssued(EventData):
     divergences: tuple[Divergence, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thông qua biên bản",
             vi="{who} thông qua biên bản hội nghị",
@@ -353,7 +353,7 @@ class ProceedingsRecorded(EventData):
     conclusions: Text | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi thảo luận và kết luận",
             vi="{who} ghi ý kiến thảo luận và kết luận của hội nghị",
@@ -375,7 +375,7 @@ class ConferenceClosed(EventData):
     conference: Slug
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bế mạc hội nghị",
             vi="{who} bế mạc hội nghị",
@@ -406,7 +406,7 @@ class ClusterReportSubmitted(EventData):
     document: Sha256
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="gửi báo cáo của cụm",
             vi="{who} gửi báo cáo của cụm và bảng xếp hạng phiên bản {ranking}",

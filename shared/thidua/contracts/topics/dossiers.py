@@ -39,7 +39,7 @@ class DossierSubmitted(EventData):
     documents: Annotated[tuple[Document, ...], Field(min_length=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="nộp hồ sơ",
             vi="{unit} nộp hồ sơ đề nghị: {titles}",
@@ -79,7 +79,7 @@ class DossierReceived(EventData):
     received_on: date
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="nhận hồ sơ",
             vi="{who} nhận hồ sơ của {unit} ngày {received_on}, dấu bưu điện {postmark}",
@@ -112,7 +112,7 @@ class DossierReturned(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="trả hồ sơ",
             vi="{who} trả hồ sơ của {unit} để bổ sung: {missing}",
@@ -144,7 +144,7 @@ class DossierCompleted(EventData):
     documents: Annotated[tuple[Document, ...], Field(min_length=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bổ sung hồ sơ",
             vi="{unit} bổ sung hồ sơ",
@@ -176,7 +176,7 @@ class DossierAppraised(EventData):
     reason: Reason | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thẩm định hồ sơ",
             vi="{who} thẩm định hồ sơ của {unit}: {result}",

@@ -47,7 +47,7 @@ class EvidenceStoredV2(EvidenceStored):
     signatures: tuple[SignatureState, ...] | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="lưu tệp kiểm chứng",
             vi="Kho tài liệu đã lưu một tệp kiểm chứng của {unit}",
@@ -112,7 +112,7 @@ class EvidenceChecked(EventData):
     signatures: tuple[SignatureCheck, ...]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kiểm tra chữ ký số",
             vi="Kho tài liệu đã kiểm tra chữ ký số trong một tệp của {unit}",
@@ -142,7 +142,7 @@ class EvidenceDeleted(EventData):
     uploaded: Moment
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xóa tệp",
             vi="Kho đã xóa một tệp của {unit}",
@@ -177,7 +177,7 @@ class PaperAttached(EventData):
     document: Sha256
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="gửi bản đã ký",
             vi="{who} gửi bản đã ký của văn bản",

@@ -188,7 +188,7 @@ class HonourRulesSetV2(HonourRulesSet):
         )
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         short = FieldWords("Danh hiệu (viết tắt)", "Title (abbreviation)")
         return About(
             name="quy định tiêu chuẩn khen thưởng cá nhân, tập thể",
@@ -308,7 +308,7 @@ class HonoursDecidedV2(HonoursDecided):
     last_serial: Annotated[int, Field(ge=0, le=10**7)] = 0
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="quyết định khen thưởng cá nhân, tập thể",
             vi="{who} ghi quyết định {decision} của {name_vi} khen thưởng cá nhân, tập thể năm {year}, tiền thưởng {reward} đồng",

@@ -28,7 +28,7 @@ class InspectionPlanned(EventData):
     contents: tuple[Text, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="lập kế hoạch kiểm tra phong trào",
             vi="{who} lập kế hoạch kiểm tra phong trào thi đua tại {place}, từ ngày {starts}",
@@ -69,7 +69,7 @@ class InspectionRecorded(EventData):
     document: Sha256 | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi kết quả kiểm tra phong trào",
             vi="{unit} ghi kết quả kiểm tra phong trào thi đua: {result}",
@@ -102,7 +102,7 @@ class ShortcomingMended(EventData):
     evidence: tuple[EvidenceV2, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="báo cáo khắc phục sau kiểm tra",
             vi="{unit} báo cáo khắc phục sau kiểm tra: {done}",

@@ -64,7 +64,7 @@ class KeyRegisteredV2(KeyRegistered):
     use: KeyUse = "sign"
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đăng ký khóa",
             vi="{who} đăng ký khóa {kid} của {owner}",
@@ -95,7 +95,7 @@ class KeyRotated(RegistryEvent):
     heads: tuple[KeyHead, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thay khóa",
             vi="{who} thay khóa {kid} bằng khóa {new_kid}",
@@ -120,7 +120,7 @@ class KeyRevoked(RegistryEvent):
     heads: tuple[KeyHead, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thu hồi khóa",
             vi="{who} thu hồi khóa {kid}: {reason}",
@@ -162,7 +162,7 @@ class InvitationIssued(RegistryEvent):
     days: Annotated[int, Field(ge=1, le=7)] = 7
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mời tham gia",
             vi="{who} lập giấy mời cho {owner}",
@@ -197,7 +197,7 @@ class InvitationAccepted(RegistryEvent):
     pending: bool = False
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="nhận lời mời",
             vi="{who} dùng giấy mời và tạo khóa {kid}",
@@ -218,7 +218,7 @@ class InvitationRevoked(RegistryEvent):
     invitation: Kid
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thu hồi giấy mời",
             vi="{who} thu hồi giấy mời {invitation}",
@@ -244,7 +244,7 @@ class KeyOfficeNamed(RegistryEvent):
     unit: Code | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi đơn vị giữ khóa",
             vi="{who} ghi đơn vị giữ khóa {kid}",
@@ -280,7 +280,7 @@ class ReadTokenIssued(RegistryEvent):
     valid_to: date | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cấp mã xem",
             vi="{who} cấp mã xem cho {name}",
@@ -299,7 +299,7 @@ class ReadTokenRevoked(RegistryEvent):
     digest: _TokenDigest
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thu hồi mã xem",
             vi="{who} thu hồi một mã xem",
@@ -324,7 +324,7 @@ class AccessGranted(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cho phép phần mềm của đơn vị kết nối trực tiếp",
             vi="{who} cho phép phần mềm của {unit} kết nối trực tiếp: {basis}",
@@ -342,7 +342,7 @@ class AccessRevoked(RegistryEvent):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thôi cho phép phần mềm của đơn vị kết nối trực tiếp",
             vi="{who} thôi cho phép phần mềm của {unit} kết nối trực tiếp: {reason}",

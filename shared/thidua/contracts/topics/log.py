@@ -39,7 +39,7 @@ class LogOpened(RegistryEvent):
     root_spki: Spki
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mở nhật ký",
             vi="{who} mở nhật ký “{origin}”",
@@ -62,7 +62,7 @@ class LogRestored(RegistryEvent):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="khôi phục nhật ký",
             vi="{who} khôi phục nhật ký đến vị trí {position}: {reason}",
@@ -102,7 +102,7 @@ class JudgeActivatedV2(JudgeActivated):
     at_once: bool = False
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="áp dụng phiên bản bộ quy tắc xét",
             vi="{who} áp dụng phiên bản {version} của bộ quy tắc xét “{service}”",
@@ -125,7 +125,7 @@ class ClockAdvanced(RegistryEvent):
     to: datetime
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="chuyển đồng hồ thử nghiệm",
             vi="{who} chuyển đồng hồ thử nghiệm đến {to}",
@@ -160,7 +160,7 @@ class ClockCorrected(RegistryEvent):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="báo đồng hồ máy chủ đã đúng lại",
             vi="{who} báo đồng hồ máy chủ chạy sai đã đúng lại: {reason}",

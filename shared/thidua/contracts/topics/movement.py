@@ -46,7 +46,7 @@ class MovementApproved(EventData):
     decided_on: date
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="phê duyệt phong trào",
             vi="{who} phê duyệt phong trào thi đua năm {year}: “{theme}”",
@@ -73,7 +73,7 @@ class MovementLaunched(EventData):
     place: Name | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="phát động phong trào",
             vi="{who} phát động phong trào thi đua “{theme}”",
@@ -113,7 +113,7 @@ class ExampleReported(EventData):
     evidence: tuple[EvidenceV2, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="báo cáo điển hình tiên tiến",
             vi="{unit} báo cáo điển hình tiên tiến: {name_vi}",
@@ -175,7 +175,7 @@ class ExampleFollowed(EventData):
     note: Text
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="theo dõi điển hình tiên tiến",
             vi="{who} theo dõi một điển hình tiên tiến: {note}",
@@ -200,7 +200,7 @@ class ExampleAdopted(EventData):
     evidence: tuple[EvidenceV2, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="học tập điển hình tiên tiến",
             vi="{unit} học tập một điển hình tiên tiến: {done}",

@@ -33,7 +33,7 @@ class NominationSubmitted(EventData):
     reason: Reason | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="giới thiệu",
             vi="{who} giới thiệu {nominee} cho “{about}”",
@@ -78,7 +78,7 @@ class EligibilityDetermined(DerivedEventData):
     rows: tuple[Eligibility, ...]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xác định điều kiện xét",
             vi="Điều kiện xét của các đơn vị được xác định, lần {version}",
@@ -98,7 +98,7 @@ class EligibilityDeterminedV2(EligibilityDetermined):
     title: Slug | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xác định điều kiện xét",
             vi="Điều kiện xét “{title}” của các đơn vị được xác định, lần {version}",
@@ -120,7 +120,7 @@ class StateTitleProposed(EventData):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đề nghị danh hiệu cấp Nhà nước",
             vi="{unit} được đề nghị danh hiệu cấp Nhà nước “{title}”",

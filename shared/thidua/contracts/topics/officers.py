@@ -11,12 +11,12 @@ from thidua.contracts.base import (
     Count,
     DerivedEventData,
     EventData,
+    EventHash,
     LegalBasis,
     Reason,
     Role,
     Slug,
     Year,
-    _EventHash,
     next_year,
 )
 from thidua.contracts.remedy import AUTHORITY, Bilingual, Remedy
@@ -45,7 +45,7 @@ class OfficerCarriedOver(EventData):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi tên Cụm trưởng, Cụm phó",
             vi="{who} ghi tên {unit} là {office}, theo văn bản ngày {elected_on}",
@@ -86,7 +86,7 @@ class ChairElected(Elected):
     TYPE: ClassVar[str] = "thidua.ballots.chair-elected.v1"
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bầu Cụm trưởng",
             vi="{unit} được bầu làm Cụm trưởng năm {for_year} ({votes} phiếu)",
@@ -100,7 +100,7 @@ class DeputyElected(Elected):
     TYPE: ClassVar[str] = "thidua.ballots.deputy-elected.v1"
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bầu Cụm phó",
             vi="{unit} được bầu làm Cụm phó năm {for_year} ({votes} phiếu)",
@@ -129,7 +129,7 @@ class OfficerElectionAnnulled(DerivedEventData):
         return () if other == subject else (other,)
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="hủy kết quả bầu Cụm trưởng, Cụm phó",
             vi="Kết quả bầu {unit} làm {office} năm {for_year} bị hủy",
@@ -150,7 +150,7 @@ class OfficerElectionRedated(DerivedEventData):
     office: Office
     unit: Code
     for_year: Year
-    election: _EventHash
+    election: EventHash
     elected_on: date
 
     def touches(self, subject: str) -> tuple[str, ...]:
@@ -159,7 +159,7 @@ class OfficerElectionRedated(DerivedEventData):
         return () if other == subject else (other,)
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đính chính ngày bầu Cụm trưởng, Cụm phó",
             vi="Ngày bầu {unit} làm {office} năm {for_year} được đính chính thành {elected_on}",
@@ -178,7 +178,7 @@ class OfficerRecognised(EventData):
     decided_on: date
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="công nhận Cụm trưởng, Cụm phó",
             vi="{who} công nhận {unit} là {office} theo {decision}",
@@ -212,7 +212,7 @@ class RecognitionRefused(EventData):
     decided_on: date
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="không công nhận Cụm trưởng, Cụm phó",
             vi="{who} không công nhận {unit} là {office}: {reason}",
@@ -249,7 +249,7 @@ class OfficerTermEnded(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cho thôi làm Cụm trưởng, Cụm phó",
             vi="{who} cho {unit} thôi làm {office} từ ngày {ended_on} theo {decision}: {reason}",

@@ -102,7 +102,7 @@ class PledgeDraftedV3(PledgeDraftedV2):
     targets: tuple[TargetV2, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="dự thảo giao ước",
             vi="{who} dự thảo giao ước thi đua, phiên bản {version}",
@@ -144,7 +144,7 @@ class PledgeOpened(DerivedEventData):
     members: tuple[Code, ...]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mở ký giao ước",
             vi="Giao ước thi đua phiên bản {version} được mở để ký",
@@ -170,7 +170,7 @@ class PledgeContinued(DerivedEventData):
     signed: tuple[Code, ...]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="giao ước tiếp tục có hiệu lực",
             vi="Giao ước thi đua ký năm {first} tiếp tục có hiệu lực, đến hết năm {until}",
@@ -186,7 +186,7 @@ class PledgeDiscontinued(DerivedEventData):
     version: Annotated[int, Field(ge=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="giao ước không còn chuyển tiếp",
             vi="Giao ước phiên bản {version} của năm trước đã được thay nên không còn hiệu lực trong năm nay",
@@ -205,7 +205,7 @@ class PledgeSigned(EventData):
     signer: Commitment | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ký giao ước",
             vi="{unit} ký giao ước thi đua",
@@ -238,7 +238,7 @@ class PledgeDeclined(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="không ký giao ước",
             vi="{unit} không ký giao ước thi đua: {reason}",
@@ -262,7 +262,7 @@ class PledgeConcluded(DerivedEventData):
     declined: tuple[Code, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="giao ước được ký kết",
             vi="Giao ước thi đua đã được ký kết: {signed}",
@@ -279,7 +279,7 @@ class PledgeSent(EventData):
     document: Sha256 | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="gửi giao ước",
             vi="{who} gửi giao ước thi đua và bảng điểm về cơ quan chủ trì",
@@ -314,7 +314,7 @@ class TargetRevisedV2(TargetRevised):
     value: Figure
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="điều chỉnh chỉ tiêu",
             vi="{who} điều chỉnh chỉ tiêu “{target}” thành {value}: {reason}",
@@ -351,7 +351,7 @@ class TargetResultReportedV2(TargetResultReported):
     value: Figure
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="báo cáo kết quả chỉ tiêu",
             vi="{unit} báo cáo kết quả chỉ tiêu “{target}”: {value}",

@@ -12,7 +12,7 @@ from typing import Annotated, ClassVar, Final, Literal
 from pydantic import Field
 
 from thidua.contracts.about import About
-from thidua.contracts.base import Code, EventData, LegalBasis, Reason, Role, Sha256, _EventHash
+from thidua.contracts.base import Code, EventData, EventHash, LegalBasis, Reason, Role, Sha256
 from thidua.contracts.remedy import NOTHING_DEPENDS, YEAR_OPEN, Bilingual, Remedy
 from thidua.words.field_words import FieldWords
 
@@ -36,7 +36,7 @@ class RecordingGranted(EventData):
     basis: LegalBasis | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="giao nhập thay",
             vi="{who} giao {recorder} nhập thay cho {units}",
@@ -69,7 +69,7 @@ class RecordingEnded(EventData):
     reason: Reason | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="chấm dứt việc nhập thay",
             vi="{who} chấm dứt việc {recorder} nhập thay cho {units}",
@@ -95,10 +95,10 @@ class RecordConfirmed(EventData):
     SINCE: ClassVar[int] = 3
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
     unit: Code
-    record: _EventHash
+    record: EventHash
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xác nhận nội dung nhập thay",
             vi="{unit} xác nhận một nội dung được nhập thay",
@@ -129,12 +129,12 @@ class RecordDisputed(EventData):
     SINCE: ClassVar[int] = 3
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
     unit: Code
-    record: _EventHash
+    record: EventHash
     reason: Reason
     evidence: tuple[Sha256, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kiến nghị về nội dung nhập thay",
             vi="{unit} kiến nghị về một nội dung được nhập thay: {reason}",
@@ -164,12 +164,12 @@ class DisputeAnswered(EventData):
     SINCE: ClassVar[int] = 3
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
     unit: Code
-    record: _EventHash
+    record: EventHash
     outcome: Literal["upheld", "rejected"]
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="trả lời kiến nghị về nội dung nhập thay",
             vi="{who} {outcome} kiến nghị của {unit} về nội dung nhập thay: {reason}",

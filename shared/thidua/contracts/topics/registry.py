@@ -61,7 +61,7 @@ class AuthorityEstablished(RegistryEvent):
         return () if self.authority == subject else (self.authority,)
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi nhận cơ quan chủ trì",
             vi="{name_vi} được ghi nhận là cơ quan chủ trì cụm thi đua",
@@ -106,7 +106,7 @@ class UnitRegisteredV2(UnitRegistered):
     kind_vi: Name | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đăng ký đơn vị",
             vi="{who} đăng ký đơn vị {name_vi} từ ngày {valid_from}",
@@ -144,7 +144,7 @@ class UnitRenamedV2(UnitRenamed):
     kind_vi: Name | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đổi tên đơn vị",
             vi="Đơn vị {unit} đổi tên thành {name_vi} từ ngày {valid_from}",
@@ -179,7 +179,7 @@ class LetterheadSet(RegistryEvent):
     symbol: Name | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="tiêu đề văn bản",
             vi="{who} ghi tiêu đề văn bản của {unit}: {parent}, {place}",
@@ -220,7 +220,7 @@ class RecordingOfficeNamed(RegistryEvent):
     authority_symbol: Name | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi cơ quan giữ sổ",
             vi="{who} ghi cơ quan giữ sổ: {name_vi}",
@@ -271,7 +271,7 @@ class UnitMerged(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="sáp nhập đơn vị",
             vi="{units} sáp nhập vào {into} từ ngày {on}",
@@ -294,7 +294,7 @@ class UnitSplit(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="chia, tách đơn vị",
             vi="{unit} chia, tách thành {into} từ ngày {on}",
@@ -316,7 +316,7 @@ class UnitDissolved(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="giải thể đơn vị",
             vi="{unit} giải thể từ ngày {on}",
@@ -338,7 +338,7 @@ class DelegateAppointed(RegistryEvent):
     valid_to: date | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cử người đại diện",
             vi="{unit} cử người đại diện: {role_vi}",
@@ -369,7 +369,7 @@ class ClusterFormed(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thành lập cụm",
             vi="{who} thành lập {name_vi}",
@@ -401,7 +401,7 @@ class ClusterOrganised(RegistryEvent):
     organisation: Organisation
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="tổ chức của cụm",
             vi="{who} quy định cách tổ chức của {cluster} từ năm {year}: {basis}",
@@ -461,7 +461,7 @@ class AwardImportedV2(AwardImported):
     year_kind: YearNumbering | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi khen thưởng của năm trước",
             vi="{who} nhập từ hồ sơ: {unit} được tặng “{title_vi}” năm {year}",
@@ -500,7 +500,7 @@ class UnitShared(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đồng ý tham gia cụm của cơ quan khác",
             vi="{who} đồng ý để {unit} tham gia cụm do {authority} chủ trì",
@@ -556,7 +556,7 @@ class UnitReferenced(RegistryEvent, DerivedEventData):
     predecessors: tuple[Code, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi nhận đơn vị của cơ quan khác",
             vi="Ghi nhận thông tin của {unit}, đơn vị do {authority} quản lý",
@@ -573,7 +573,7 @@ class UnitReferenceEnded(RegistryEvent, DerivedEventData):
     last_day: date
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thôi tham gia cụm của cơ quan khác",
             vi="{unit} thôi tham gia các cụm của cơ quan này sau ngày {last_day}",
@@ -592,7 +592,7 @@ class MembershipStarted(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="tham gia cụm",
             vi="{unit} là thành viên của {cluster} từ ngày {valid_from}",
@@ -623,7 +623,7 @@ class MembershipEnded(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thôi tham gia cụm",
             vi="{unit} thôi là thành viên của {cluster} sau ngày {last_day}",

@@ -53,7 +53,7 @@ class ReportSubmittedV3(ReportSubmittedV2):
     evidence: tuple[SerializeAsAny[EvidenceV3], ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="nộp báo cáo",
             vi="{unit} nộp báo cáo {kind}",
@@ -97,7 +97,7 @@ class ReportWithdrawn(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="rút báo cáo",
             vi="{unit} rút báo cáo {kind}: {reason}",
@@ -139,7 +139,7 @@ class PeriodReportedV2(PeriodReported):
     evidence: tuple[SerializeAsAny[EvidenceV3], ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="báo cáo theo kỳ",
             vi="{unit} gửi báo cáo {period}",

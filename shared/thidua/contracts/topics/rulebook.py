@@ -58,7 +58,7 @@ class CalendarPublished(RegistryEvent):
     basis: LegalBasis | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="công bố ngày nghỉ lễ",
             vi="{who} công bố ngày nghỉ lễ năm {year}",
@@ -79,7 +79,7 @@ class CalendarPublishedV2(CalendarPublished):
     worked: tuple[date, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="công bố ngày nghỉ lễ",
             vi="{who} công bố ngày nghỉ lễ năm {year}, ngày làm bù: {worked}",
@@ -105,7 +105,7 @@ class BaseSalarySet(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi nhận mức lương cơ sở",
             vi="{who} ghi nhận mức lương cơ sở {amount} đồng từ ngày {valid_from}",
@@ -193,7 +193,7 @@ class RegulationIssuedV4(RegulationIssuedV3):
     outside_scorers: bool = False
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ban hành quy định thi đua",
             vi="{who} ban hành quy định thi đua năm {year}: {basis}",
@@ -264,7 +264,7 @@ class DossierRequirementsSet(RegistryEvent):
     papers: Annotated[tuple[RequiredPaper, ...], Field(min_length=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="quy định thành phần hồ sơ",
             vi="{who} quy định thành phần hồ sơ đề nghị khen thưởng năm {year}: {basis}",
@@ -329,7 +329,7 @@ class DeadlineExtended(EventData):
     basis: LegalBasis | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="gia hạn",
             vi="{who} gia hạn “{deadline}” đến hết ngày {last_day}: {reason}",
@@ -361,7 +361,7 @@ class ExtensionCancelled(DerivedEventData):
     deadline: DeadlineName
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="hủy gia hạn",
             vi="Hạn “{deadline}” trở lại theo quy định",
@@ -447,7 +447,7 @@ class RulebookAdoptedV5(RulebookAdoptedV4):
         return _convert_model_version(self, kind).model_copy(update={"scoring": scoring})
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="quy chế và bảng điểm",
             vi="{who} công bố quy chế và bảng điểm của cụm, phiên bản {version}",

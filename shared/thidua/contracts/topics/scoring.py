@@ -132,7 +132,7 @@ class ScoreSheetSubmittedV3(ScoreSheetSubmittedV2):
     marks: Annotated[tuple[SerializeAsAny[MarkV3], ...], Field(min_length=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="tự chấm điểm",
             vi="{unit} tự chấm điểm",
@@ -181,7 +181,7 @@ class CrossCheckPlanned(EventData):
     place: Name | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kế hoạch chấm điểm chéo",
             vi="{who} công bố kế hoạch chấm điểm chéo từ {starts} đến {ends}",
@@ -259,7 +259,7 @@ class CrossCheckRecordedV3(CrossCheckRecordedV2):
     findings: tuple[SerializeAsAny[FindingV3], ...]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kết quả chấm điểm chéo",
             vi="{who} ghi kết quả chấm điểm chéo của {unit}",
@@ -310,7 +310,7 @@ class ScoresAgreed(EventData):
     scores: tuple[AgreedScore, ...]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="điểm cụm thống nhất",
             vi="{who} ghi điểm cụm thống nhất cho {unit}",
@@ -354,7 +354,7 @@ class BonusClaimed(EventData):
     evidence: tuple[Sha256, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đề nghị điểm thưởng",
             vi="{unit} đề nghị {points} điểm thưởng: {reason}",
@@ -387,7 +387,7 @@ class PointsAdjusted(EventData):
     evidence: tuple[Sha256, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="điểm thưởng, điểm trừ",
             vi="{who} ghi {kind} {points} cho {unit}: {reason}",
@@ -444,7 +444,7 @@ class ScoreProtestedV3(ScoreProtestedV2):
     evidence: tuple[Sha256, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kiến nghị về điểm",
             vi="{unit} kiến nghị về điểm tiêu chí {criterion}: {reason}",
@@ -476,7 +476,7 @@ class ProtestResolvedV2(ProtestResolved):
     value: Figure | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="trả lời kiến nghị",
             vi="{who} trả lời kiến nghị của {unit}: {outcome} – {reason}",
@@ -506,7 +506,7 @@ class ScoringClosed(EventData):
     note: Text | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="chốt chấm điểm",
             vi="{who} chốt việc chấm điểm",
@@ -586,7 +586,7 @@ class RankingConsolidatedV3(RankingConsolidatedV2):
     left_out_reasons: dict[Code, LeftOutReason] = Field({}, exclude_if=operator.not_)
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="tổng hợp xếp hạng",
             vi="Bảng xếp hạng phiên bản {version} được tổng hợp",
@@ -607,7 +607,7 @@ class RankingRechecked(DerivedEventData):
     units: tuple[Code, ...]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đối chiếu lại bảng xếp hạng",
             vi="Bảng xếp hạng phiên bản {version} được đối chiếu lại với số liệu; đơn vị có kết quả khác: {units}",
@@ -651,7 +651,7 @@ class ScoreCorrectedV4(ScoreCorrectedV3):
     value: Figure | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đính chính điểm",
             vi="{who} đính chính điểm tiêu chí {criterion} của {unit} thành {points}: {reason}",
@@ -686,7 +686,7 @@ class AdjustmentProtested(EventData):
     evidence: tuple[Sha256, ...] = ()
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kiến nghị về điểm thưởng, điểm trừ",
             vi="{unit} kiến nghị về điểm thưởng, điểm trừ {adjustment}: {reason}",
@@ -715,7 +715,7 @@ class BonusApproved(EventData):
     points: Points
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="duyệt điểm thưởng",
             vi="{who} duyệt {points} điểm thưởng của {unit}",
@@ -760,7 +760,7 @@ class ScoreReviewedV2(ScoreReviewed):
     value: Figure | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thẩm định điểm",
             vi="{who} thẩm định, chấm tiêu chí {criterion} của {unit} {points} điểm: {reason}",
@@ -793,7 +793,7 @@ class PointsDeducted(EventData):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="trừ điểm khi thẩm định",
             vi="{who} trừ {points} điểm của {unit}: {reason}",

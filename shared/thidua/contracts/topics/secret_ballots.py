@@ -110,7 +110,7 @@ class ElectionDrafted(EventData):
     complaint_days: Annotated[int, Field(ge=0, le=3660)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="chuẩn bị phiếu kín",
             vi="{who} chuẩn bị phiếu kín {ballot} về “{about}” với {nominees}",
@@ -140,7 +140,7 @@ class TrusteeCommitted(EventData):
     coefexps: Sha256
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cam kết khóa kiểm phiếu",
             vi="{who} cam kết khóa kiểm phiếu số {owner} của {ballot}",
@@ -161,7 +161,7 @@ class TrusteePublished(EventData):
     coefexps: Record
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="công bố khóa kiểm phiếu",
             vi="{who} công bố khóa kiểm phiếu số {owner} của {ballot}",
@@ -197,7 +197,7 @@ class TrusteeSharesSealed(EventData):
     shares: Annotated[tuple[SealedShare, ...], Field(min_length=1, max_length=100)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="gửi mảnh khóa niêm phong",
             vi="{who} gửi các mảnh khóa niêm phong của {ballot}, khóa số {owner}",
@@ -223,7 +223,7 @@ class TrusteeKeyConfirmed(EventData):
     signature: Proof
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xác nhận khóa kiểm phiếu",
             vi="{who} xác nhận khóa kiểm phiếu số {owner} của {ballot}",
@@ -249,7 +249,7 @@ class ElectionFixed(DerivedEventData):
     trustees: Sha256
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="chốt nội dung phiếu kín",
             vi="Nội dung phiếu kín {ballot} được chốt, mã băm {fingerprint}",
@@ -269,7 +269,7 @@ class TrusteeDrillPassed(EventData):
     proof: Proof
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thử khóa kiểm phiếu",
             vi="{who} đã thử khóa kiểm phiếu số {owner} của {ballot}",
@@ -293,7 +293,7 @@ class CredentialRegistered(EventData):
     proof: Proof
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đăng ký thẻ cử tri",
             vi="{who} đăng ký thẻ cử tri cho phiếu kín {ballot}",
@@ -327,7 +327,7 @@ class ElectionOpened(DerivedEventData):
     timestamp: Annotated[int, Field(ge=0, le=8_589_934_591)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mở hòm phiếu kín",
             vi="Hòm phiếu kín {ballot} mở cho {registered} đơn vị đã đăng ký",
@@ -346,7 +346,7 @@ class SecretVoteCast(EventData):
     sequence: Annotated[int, Field(ge=1, le=1000)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bỏ phiếu kín",
             vi="{who} bỏ phiếu kín {ballot}, mã tra cứu {tracker}",
@@ -370,7 +370,7 @@ class TrackerChecked(EventData):
     tracker: Digest
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xác nhận phiếu kín có trong hòm",
             vi="{who} xác nhận đã tìm thấy phiếu của mình trong hòm phiếu kín {ballot}",
@@ -394,7 +394,7 @@ class TallyEncrypted(DerivedEventData):
     tally: Record
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cộng phiếu đã mã hóa",
             vi="{counted} phiếu kín của {ballot} được cộng khi còn mã hóa",
@@ -412,7 +412,7 @@ class PartiallyDecrypted(EventData):
     decryption: Record
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="giải mã một phần",
             vi="{who} giải mã phần của khóa số {owner} cho {ballot}",
@@ -431,7 +431,7 @@ class ResultPublished(DerivedEventData):
     result: Annotated[tuple[tuple[Count, ...], ...], Field(min_length=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mở kết quả phiếu kín",
             vi="Kết quả phiếu kín {ballot} được mở từ {counted} phiếu",
@@ -449,7 +449,7 @@ class KeyShareDestroyed(EventData):
     statement: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="hủy mảnh khóa",
             vi="{who} đã hủy mảnh khóa số {owner} của {ballot}: {statement}",

@@ -42,7 +42,7 @@ class PersonalDataErased(RegistryEvent):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xóa dữ liệu cá nhân",
             vi="{who} xóa dữ liệu cá nhân sau một cam kết của {unit}: {basis}",
@@ -69,7 +69,7 @@ class TextWithheld(RegistryEvent):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ẩn nội dung",
             vi="{who} ẩn phần chữ của mục {position}: {reason}",
@@ -98,7 +98,7 @@ class FileTakenDown(RegistryEvent):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="gỡ tệp",
             vi="{who} gỡ một tệp: {reason}",

@@ -42,7 +42,7 @@ class TypingErrorStated(EventData):
     values: Annotated[tuple[MistypedValue, ...], Field(min_length=1, max_length=200)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="khai lỗi đánh máy",
             vi="{who} khai đã gõ nhầm so với bản gốc: {original}",
@@ -73,7 +73,7 @@ class TypingErrorConfirmed(EventData):
     filed_originals_right: bool = False
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="xác nhận đã sửa lỗi đánh máy",
             vi="{who} đã sửa xong lỗi đánh máy; các kết quả không thay đổi",

@@ -77,7 +77,7 @@ class BallotOpened(EventData):
     previous: Slug | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mở bỏ phiếu",
             vi="{who} mở bỏ phiếu “{about}” ({mode}) đối với {nominees}",
@@ -124,7 +124,7 @@ class RollFrozen(DerivedEventData):
     round: Annotated[int, Field(ge=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="chốt danh sách biểu quyết",
             vi="Danh sách biểu quyết về {ballot} được chốt: {roll}",
@@ -142,7 +142,7 @@ class BallotExtended(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="gia hạn bỏ phiếu",
             vi="{who} gia hạn bỏ phiếu {ballot} đến {closes}: {reason}",
@@ -172,7 +172,7 @@ class BallotVoided(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="hủy bỏ phiếu",
             vi="Việc bỏ phiếu {ballot} bị hủy: {reason}",
@@ -202,7 +202,7 @@ class VoteCast(EventData):
     marks: Marks
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="biểu quyết",
             vi="{who} biểu quyết về {ballot}",
@@ -230,7 +230,7 @@ class VoteCorrected(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thay đổi biểu quyết",
             vi="{who} thay đổi biểu quyết của mình về {ballot}: {reason}",
@@ -271,7 +271,7 @@ class HandsRecorded(EventData):
         }
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi biểu quyết giơ tay",
             vi="{who} ghi biểu quyết giơ tay về {ballot} của {voters}",
@@ -314,7 +314,7 @@ class RollCallClosed(EventData):
     ballot: Slug
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kết thúc biểu quyết trước giờ",
             vi="{who} kết thúc biểu quyết về {ballot} khi mọi đơn vị dự họp đã có ý kiến",
@@ -347,7 +347,7 @@ class WrittenOpinionReceived(EventData):
     marks: Marks
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="nhận ý kiến bằng văn bản",
             vi="Nhận ý kiến bằng văn bản của {member} về {ballot}",
@@ -379,7 +379,7 @@ class SlipsIssued(EventData):
     unused: Count
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="phát phiếu",
             vi="Ban kiểm phiếu phát phiếu {ballot} cho {issued_to}",
@@ -408,7 +408,7 @@ class BoxSealed(EventData):
     ballot: Slug
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="niêm phong hòm phiếu",
             vi="Hòm phiếu {ballot} được niêm phong",
@@ -430,7 +430,7 @@ class BoxOpened(EventData):
     ballot: Slug
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mở hòm phiếu",
             vi="Hòm phiếu {ballot} được mở để kiểm phiếu",
@@ -476,7 +476,7 @@ class CountRecorded(EventData):
     replaces: CountNumber | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi kết quả kiểm phiếu",
             vi="Ban kiểm phiếu ghi kết quả kiểm phiếu {ballot}, lần kiểm {count}: phát {issued}, thu {returned}, hợp lệ {valid}",
@@ -509,7 +509,7 @@ class CountSigned(EventData):
     member: Slug
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ký biên bản kiểm phiếu",
             vi="{who} ký biên bản kiểm phiếu {ballot}, lần kiểm {count}",
@@ -536,7 +536,7 @@ class CountDisputed(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="không ký biên bản kiểm phiếu",
             vi="{who} không ký biên bản kiểm phiếu {ballot}, lần kiểm {count}: {reason}",
@@ -581,7 +581,7 @@ class VoteRecorded(EventData):
     document: Sha256 | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="ghi kết quả biểu quyết",
             vi="{who} ghi số phiếu về “{about}” ({method}) đối với {marks}",
@@ -612,7 +612,7 @@ class BallotClosed(DerivedEventData):
     reason: Literal["deadline", "all-voted", "counted"]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kết thúc bỏ phiếu",
             vi="Việc bỏ phiếu {ballot} kết thúc: {reason}",
@@ -634,7 +634,7 @@ class TallyPublished(DerivedEventData):
     marks: dict[Code, Answers]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="công bố kết quả kiểm phiếu",
             vi="Kết quả bỏ phiếu {ballot}: {returned} phiếu, hợp lệ {valid}",
@@ -653,7 +653,7 @@ class RevoteOrdered(DerivedEventData):
     reason: Literal["tie", "too-few"]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bỏ phiếu lại",
             vi="{ballot}: phải bỏ phiếu vòng {round} giữa {among}: {reason}",
@@ -690,7 +690,7 @@ class OutcomeDecided(DerivedEventData):
     next: Literal["done", "revote", "second-round", "empty"]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kết quả bỏ phiếu",
             vi="Kết quả {ballot}: cần {needed} phiếu, đạt: {passed}",
@@ -714,7 +714,7 @@ class TieLeftOpen(DerivedEventData):
     left_to: Literal["conference", "lots"] | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="bằng phiếu, chưa phân định",
             vi="{ballot}: {among} bằng phiếu và đồng hạng, còn {places} vị trí chưa phân định",
@@ -739,7 +739,7 @@ class TieDecided(EventData):
     reason: Reason
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="quyết định khi bằng phiếu",
             vi="{ballot}, các đơn vị bằng phiếu: chọn {chosen}; cách quyết định: {reason}",
@@ -770,7 +770,7 @@ class TitleAgreed(EventData):
     units: Annotated[tuple[Code, ...], Field(min_length=1)]
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="thống nhất đề nghị, không bỏ phiếu",
             vi="Hội nghị thống nhất đề nghị tặng {units} “{title}”, không bỏ phiếu",
@@ -803,7 +803,7 @@ class ProposalRecorded(DerivedEventData):
     against_ranking: bool
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đề nghị khen thưởng",
             vi="Cụm đề nghị tặng {unit} “{title}” ({votes} phiếu)",
@@ -842,7 +842,7 @@ class ResultRechecked(DerivedEventData):
     proposal: ProposalRecorded | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đối chiếu lại kết quả",
             vi="Kết quả “{name}” được đối chiếu lại với số liệu hiện tại",

@@ -46,7 +46,7 @@ class CycleOpened(EventData):
     basis: LegalBasis | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="mở năm thi đua",
             vi="{who} mở năm thi đua của cụm",
@@ -74,7 +74,7 @@ class CycleClosed(EventData):
     reason: Reason | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="kết thúc năm thi đua",
             vi="{who} kết thúc năm thi đua của cụm",
@@ -101,7 +101,7 @@ class ExceptionGranted(EventData):
     basis: LegalBasis | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cho hưởng ngoại lệ",
             vi="{who} cho {unit} hưởng ngoại lệ đối với điều kiện “{rule}”: {reason}",
@@ -129,7 +129,7 @@ class UnitSuspended(EventData):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="tạm dừng xét",
             vi="{who} tạm dừng xét đối với {unit}: {reason}",
@@ -158,7 +158,7 @@ class SuspensionLifted(EventData):
     basis: LegalBasis
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="cho xét lại",
             vi="{who} cho xét lại đối với {unit}: {reason}",
@@ -201,7 +201,7 @@ class ParticipationRegistered(EventData):
     women_percent: Points | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="đăng ký thi đua",
             vi="{unit} đăng ký thi đua",
@@ -243,7 +243,7 @@ class MidYearReviewHeld(EventData):
     document: Sha256 | None = None
 
     @classmethod
-    def _about(cls) -> About:
+    def describe_type(cls) -> About:
         return About(
             name="sơ kết sáu tháng",
             vi="{who} tổ chức sơ kết sáu tháng ngày {held_on} tại {place}",
