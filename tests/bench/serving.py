@@ -27,9 +27,17 @@ SETTLE_SECONDS: Final = 5
 _PLAY: Final = """
 import asyncio, sys
 from pathlib import Path
-from services.tools.operations.founding.new_log import recreate_genesis_record
-from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import sandbox
+try:
+    from services.tools.demo.format import read_scenario
+    from services.tools.demo.sandbox import sandbox
+    from services.tools.installing.new_log import recreate_genesis_record
+except ModuleNotFoundError:  # Their places up to release 0.13.0.
+    from services.tools.scenarios.format import read_scenario
+    from services.tools.scenarios.sandbox import sandbox
+    try:
+        from services.tools.operations.founding.new_log import recreate_genesis_record
+    except ModuleNotFoundError:  # Its place up to release 0.11.0.
+        from services.tools.operations.init import recreate_genesis_record
 
 with sandbox(read_scenario(Path(sys.argv[2])), Path(sys.argv[1])) as box:
     asyncio.run(recreate_genesis_record(Path(sys.argv[1]), box.system.redis_url))

@@ -7,7 +7,7 @@ from itertools import cycle, islice
 from playwright.sync_api import expect, sync_playwright
 
 from tests.portal.features.secret_ballots.ceremony import UNITS, Ceremony, press, reaches
-from tests.shared.browser.fixtures import PROGRAMS, TIMEOUT_MS
+from tests.shared.server.browser.fixtures import PROGRAMS, TIMEOUT_MS
 
 SLOWDOWN = 4
 LONG_LOG = 30_000

@@ -10,7 +10,7 @@ from tests.portal.support.sites import (
     visit,
 )
 from tests.reporting.fixtures import engine, followed, new_engine, told, year
-from tests.shared.browser.fixtures import allow_errors, browser, errors, new_page, page
+from tests.shared.server.browser.fixtures import allow_errors, browser, errors, new_page, page
 
 __all__ = [
     "allow_errors",

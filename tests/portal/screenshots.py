@@ -17,7 +17,7 @@ from playwright.sync_api import sync_playwright
 
 from tests.portal.support.navigation import find_form
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.shared.browser.fixtures import PROGRAMS
+from tests.shared.server.browser.fixtures import PROGRAMS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection

@@ -11,7 +11,7 @@ from tests.portal.support.sitting import open_key
 from tests.released.opened import releases_with, unpacked
 from tests.released.resumed_desk import ResumedDesk
 from tests.released.write_browser import VOTER, call_voting_page, save_receipts
-from tests.shared.browser.fixtures import browser, errors, new_page, page
+from tests.shared.server.browser.fixtures import browser, errors, new_page, page
 from thidua.cli.app import app
 from thidua.signing import Algorithm, SigningKey
 

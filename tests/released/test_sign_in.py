@@ -7,7 +7,7 @@ import pytest
 
 from tests.portal.features.keys.code_site import Site
 from tests.released.opened import releases_with, unpacked
-from tests.shared.browser.fixtures import browser, errors, new_page, page
+from tests.shared.server.browser.fixtures import browser, errors, new_page, page
 
 __all__ = ["browser", "errors", "new_page", "page"]
 

@@ -8,7 +8,7 @@ from playwright.sync_api import expect, sync_playwright
 from tests.portal.features.secret_ballots.ceremony import Ceremony, press
 from tests.portal.support.signing_desk import SigningDesk
 from tests.released.write_desk import _copy_log
-from tests.shared.browser.fixtures import PROGRAMS
+from tests.shared.server.browser.fixtures import PROGRAMS
 from tests.support.paths import ROOT
 
 VOTER = {"credential": "1234567", "code": "7RkwB-3xFhT9-aP2mZ-q5VdNc", "tracker": "dGhlbyBkw7Vp"}

@@ -41,9 +41,9 @@ from tests.released.write_desk import record_decisions, record_desk
 from tests.released.write_details import record_details
 from tests.released.write_installation import record_installation
 from tests.released.write_sign_in import record_sign_in
-from tests.shared.browser.script import Script
 from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
+from tests.shared.server.browser.script import Script
 from tests.shared.voting.making import chance
 from tests.support.paths import SEED
 from tests.tools.backing_up.houses import at_rest, create_installation

@@ -5,7 +5,7 @@ import shutil
 from playwright.sync_api import sync_playwright
 
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.shared.browser.fixtures import PROGRAMS
+from tests.shared.server.browser.fixtures import PROGRAMS
 
 CYCLE = f"{AUTHORITY}/BGPB/2020"
 TYPED = {

@@ -8,7 +8,7 @@ from playwright.sync_api import sync_playwright
 from tests.portal.features.keys.code_site import Site
 from tests.portal.support.joining import join
 from tests.portal.support.open_desk import AUTHORITY
-from tests.shared.browser.fixtures import PROGRAMS
+from tests.shared.server.browser.fixtures import PROGRAMS
 
 PASSPHRASE = "Đường lên Tây Bắc những mùa hoa nở"
 READ_COPIES = """async () => {

@@ -20,7 +20,7 @@ from tests.ballots.voting import ties
 from tests.pledges import movement_events as examples
 from tests.pledges import scenarios as pledges
 from tests.pledges.pledge import over_years
-from tests.shared import counting_service as loop
+from tests.shared.server import counting_service as loop
 from tests.support.story import Story, local
 from tests.units import classes
 from tests.units import scenarios as scores

@@ -4,7 +4,7 @@ The FastStream middleware that delivers a Redis stream in order, and skips no en
 Without a consumer group, FastStream 0.7.8 keeps its stream position in memory, advances it before it parses a
 batch, and continues after any error. The middleware therefore returns to the position that the subscriber has
 really processed. ``last_id`` and ``running`` are public attributes of FastStream's subscribers;
-tests/shared/test_stream_reader.py checks this behaviour.
+tests/shared/server/test_stream_reader.py checks this behaviour.
 """
 
 from __future__ import annotations

@@ -18,7 +18,7 @@ from services.ballots.page.setup import (
     Voter,
 )
 from services.ballots.page.site import page_routes
-from tests.shared.browser.door import PROBLEM, Answer, Chains, Served, body_of, respond
+from tests.shared.server.browser.door import PROBLEM, Answer, Chains, Served, body_of, respond
 from tests.shared.voting.making import found
 from tests.support.clock import real_now
 from thidua.clock import parse_instant

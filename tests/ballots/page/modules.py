@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from services.ballots.page.site import static_files
-from tests.shared.browser.script import Script
+from tests.shared.server.browser.script import Script
 
 
 def page_modules() -> Script:

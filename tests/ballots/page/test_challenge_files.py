@@ -16,7 +16,7 @@ from tests.ballots.clients.town import (
     recorded_data,
 )
 from tests.ballots.page.modules import page_modules
-from tests.shared.browser.script import Script
+from tests.shared.server.browser.script import Script
 from thidua.contracts import secret_ballots as s
 from thidua.custody.voter import VoterDesk
 from thidua.voting.canonical import short_hash

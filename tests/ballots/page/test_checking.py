@@ -11,8 +11,8 @@ from playwright.sync_api import expect
 from tests.ballots.page.desk import UNITS, Desk, desk
 from tests.ballots.page.modules import page_modules
 from tests.ballots.page.voter import NAMES, cast, choose, give, key_file
-from tests.shared.browser.legible import legible
-from tests.shared.browser.script import Script, ScriptFaultError
+from tests.shared.server.browser.legible import legible
+from tests.shared.server.browser.script import Script, ScriptFaultError
 from thidua.contracts.secret_ballots import TrackerChecked
 from thidua.refusals import Code, problem
 from thidua.voting.canonical import short_hash

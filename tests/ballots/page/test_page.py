@@ -12,11 +12,11 @@ from playwright.sync_api import expect
 from tests.ballots.page.bad_elections import CHANGES
 from tests.ballots.page.desk import UNITS, Desk, desk
 from tests.ballots.page.voter import NAMES, cast, choose, give, key_file
-from tests.shared.browser.axe import barriers
-from tests.shared.browser.door import sealed
-from tests.shared.browser.legible import legible
-from tests.shared.browser.password_fields import savable_fields
-from tests.shared.browser.sign_in_codes import code_of, signing_key
+from tests.shared.server.browser.axe import barriers
+from tests.shared.server.browser.door import sealed
+from tests.shared.server.browser.legible import legible
+from tests.shared.server.browser.password_fields import savable_fields
+from tests.shared.server.browser.sign_in_codes import code_of, signing_key
 from tests.shared.voting.making import appoint, chance
 from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey

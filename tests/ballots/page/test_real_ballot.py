@@ -19,8 +19,8 @@ from services.tools.demo.voters import SimulatedTrustees, Voters
 from tests.ballots.secret_ballots.phieu_kin import draft
 from tests.portal.support.joining import issue, join
 from tests.portal.support.sitting import PASSPHRASE
-from tests.shared.browser.actions import screenshot
-from tests.shared.browser.threads import browser_sandbox
+from tests.shared.server.browser.actions import screenshot
+from tests.shared.server.browser.threads import browser_sandbox
 from tests.support.paths import SEED
 from tests.support.waiting import wait_until
 from thidua.client.door_client import DoorClient

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from tests.ballots.page.bad_elections import CHANGES, DOCUMENT
 from tests.ballots.page.modules import page_modules
-from tests.shared.browser.script import Script, ScriptFaultError
+from tests.shared.server.browser.script import Script, ScriptFaultError
 from tests.shared.voting.changing import fault_in, malformed_changes, misshapen, plausible_changes
 from tests.shared.voting.making import FORMS, GROUP, VOTES, appoint, chance, found
 from thidua.signing import MAX_TOKEN_BYTES

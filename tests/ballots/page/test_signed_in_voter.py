@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.ballots.page.desk import desk
 from tests.ballots.page.voter import QUESTIONS, sign_in
-from tests.shared.browser.legible import legible
+from tests.shared.server.browser.legible import legible
 
 pytestmark = pytest.mark.page
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 from playwright.sync_api import expect
 
 from tests.portal.support.review_questions import confirm_all
-from tests.shared.browser.actions import follow, screenshot
+from tests.shared.server.browser.actions import follow, screenshot
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:

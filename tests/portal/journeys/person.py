@@ -12,7 +12,7 @@ from services.portal.core.desk.request_context import ROOT, SANDBOX_TIME
 from services.portal.core.forms.form_parsing import format_input, to_form_input
 from tests.portal.support.navigation import listed_forms, task_pages
 from tests.portal.support.review_questions import confirm_all
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 from thidua.contracts.ballots import VoteCast, VoteCorrected
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ from tests.portal.journeys.person import wait_for_outcome
 from tests.portal.support.open_desk import OpenDesk
 from tests.portal.support.review_questions import confirm_all, confirm_step, name_the_place
 from tests.portal.support.sitting import open_key
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 from tests.support.played import with_lines
 from thidua.contracts import SERVICES, service_of
 from thidua.contracts.units import ClockAdvanced, RulebookAdopted, RulebookAdoptedV2

@@ -10,7 +10,7 @@ from tests.portal.features.workspace.grid_page import finish
 from tests.portal.features.workspace.office import CYCLE, SET_UP, new_cluster, scores
 from tests.portal.site.screens import OFF_SCREEN
 from tests.portal.support.open_desk import ORIGIN, OpenDesk
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 from thidua.client.invitation_link import InvitationLink
 from thidua.contracts import scoring as s
 

@@ -12,8 +12,8 @@ from playwright.sync_api import expect
 from services.tools.demo.format import read_scenario
 from tests.portal.journeys.person import PASSPHRASE
 from tests.portal.support.clicking import open_form
-from tests.shared.browser.actions import follow, screenshot
-from tests.shared.browser.threads import browser_sandbox
+from tests.shared.server.browser.actions import follow, screenshot
+from tests.shared.server.browser.threads import browser_sandbox
 from tests.support.paths import SEED
 from thidua.client.door_client import DoorClient
 from thidua.client.key_request import KeyRequest

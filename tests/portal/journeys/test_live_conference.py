@@ -27,7 +27,7 @@ from tests.portal.journeys import hand_over
 from tests.portal.journeys.user import POLLING
 from tests.portal.support.review_questions import confirm_step, name_the_place
 from tests.portal.support.sitting import open_keys
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 from tests.support.clock import real_now, this_year
 from tests.support.waiting import wait_until
 from thidua.contracts import units as u

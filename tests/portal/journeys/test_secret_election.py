@@ -16,8 +16,8 @@ from tests.portal.features.workspace import office as offices
 from tests.portal.features.workspace.office import CYCLE, RANKED, scores
 from tests.portal.journeys.members_site import Site, sign_in
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN
-from tests.shared.browser.actions import follow, screenshot
 from tests.shared.custody.desks import CHEAP
+from tests.shared.server.browser.actions import follow, screenshot
 from tests.shared.voting.belenios_tool import tool
 from tests.support.clock import LAST_YEAR, real_now
 from thidua.cli import custody

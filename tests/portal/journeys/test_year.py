@@ -21,7 +21,7 @@ from services.portal.core.ledger.ledger import LiveLedger
 from services.tools.demo.format import read_scenario
 from services.tools.demo.player import UNIT_REGISTERED
 from tests.portal.journeys.person import Person
-from tests.shared.browser.threads import browser_sandbox
+from tests.shared.server.browser.threads import browser_sandbox
 from tests.support.paths import SEED
 from tests.support.waiting import wait_until
 from tests.tools.demo.going_by import NAMES, is_it

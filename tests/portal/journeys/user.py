@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from tests.portal.journeys import office_files as office
 from tests.portal.screenshots import capture
 from tests.portal.support.review_questions import confirm_all
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 from tests.support.waiting import wait_until
 
 CODES = re.compile(r"co-bo|bang-khen|truong-hoc|[0-9a-f]{64}|thidua\.\w+\.")

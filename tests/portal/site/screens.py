@@ -12,7 +12,7 @@ from services.tools.demo.format import Line
 from tests.portal.support.clicking import click_on
 from tests.portal.support.navigation import find_form
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 
 DESK: Final = "/ban-lam-viec"
 CYCLE: Final = f"{AUTHORITY}/BGPB/2020"

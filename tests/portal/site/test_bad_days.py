@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from tests.portal.site.open_pledge import WORDS, pledge_is_open, said, sits_down
 from tests.portal.support.clicking import click_on, follow, open_form
 from tests.portal.support.open_desk import OpenDesk
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 

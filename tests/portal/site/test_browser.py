@@ -14,8 +14,8 @@ from services.tools.demo.format import read_scenario
 from tests.door.evidence.signed_files import SIGNER, signed
 from tests.portal.support.clicking import click_on, open_form
 from tests.portal.support.sitting import open_key
-from tests.shared.browser.actions import screenshot
-from tests.shared.browser.threads import browser_sandbox, in_thread
+from tests.shared.server.browser.actions import screenshot
+from tests.shared.server.browser.threads import browser_sandbox, in_thread
 from tests.support.paths import SEED
 from thidua.client.door_client import DoorClient
 from thidua.contracts import SERVICES

@@ -4,7 +4,7 @@ import re
 
 from playwright.sync_api import Page
 
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 
 
 def open_form(page: Page, title: str) -> None:

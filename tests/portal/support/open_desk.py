@@ -26,7 +26,7 @@ from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.installing.new_log import plan_new_log
 from tests.portal.support.sitting import open_key
-from tests.shared.browser.door import PROBLEM, Answer, Served, body_of, respond
+from tests.shared.server.browser.door import PROBLEM, Answer, Served, body_of, respond
 from tests.support.clock import real_now
 from tests.support.empty_read_models import start_projector
 from tests.support.paths import SEED

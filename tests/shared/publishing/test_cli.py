@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.shared.browser.door import sealed
 from tests.shared.publishing.desk import AWAY
 from tests.shared.publishing.pretend import KEY, ORIGIN
+from tests.shared.server.browser.door import sealed
 from tests.support.languages import assert_only
 from thidua.cli.event_file import parse_events
 from thidua.client.key_request import KeyRequest

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from services.common.access.credentials import ACCESS_COOKIE
 from services.tools.demo.format import read_scenario
 from services.tools.demo.secret_ballots import with_secret_ballots
-from tests.shared.browser.threads import browser_sandbox
+from tests.shared.server.browser.threads import browser_sandbox
 from tests.support.paths import THREE
 from tests.support.played import with_lines
 from thidua.client.door_client import DoorClient

@@ -12,7 +12,7 @@ from tests.portal.support.clicking import click_on
 from tests.portal.support.html import Page as Html
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.review_questions import confirm_all
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 
 import thidua
 from tests.portal.support.sitting import open_key
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 from tests.support.clock import LAST_YEAR
 from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.running.serve.recovery import record, record_new_unit, root_publisher

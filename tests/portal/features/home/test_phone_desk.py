@@ -10,7 +10,7 @@ from services.portal.core.workspace.draft import Change, format_draft
 from tests.portal.features.workspace.office import ANSWERS, CYCLE, THIS_YEAR, day, new_cluster
 from tests.portal.features.workspace.year_end import DECIDED, YEAR
 from tests.portal.support.sitting import open_key
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 from tests.support.clock import LAST_YEAR
 
 pytestmark = pytest.mark.page

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from tests.portal.support.joining import enter_code
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
-from tests.shared.browser.sign_in_codes import code_of, derive_key, signing_key, spki_of
+from tests.shared.server.browser.sign_in_codes import code_of, derive_key, signing_key, spki_of
 from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
 from thidua.contracts import units as u

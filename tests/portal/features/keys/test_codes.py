@@ -6,9 +6,9 @@ from playwright.sync_api import expect
 from tests.portal.features.keys.code_site import CODE, PASSPHRASE, MembersOnlySite, Site
 from tests.portal.support.joining import begin_replacing, enter_code, join, save_code, sign_at_desk
 from tests.portal.support.open_desk import AUTHORITY
-from tests.shared.browser.door import sealed
-from tests.shared.browser.legible import legible
-from tests.shared.browser.sign_in_codes import code_of
+from tests.shared.server.browser.door import sealed
+from tests.shared.server.browser.legible import legible
+from tests.shared.server.browser.sign_in_codes import code_of
 from thidua.contracts import units as u
 from thidua.signing import Algorithm, SigningKey
 

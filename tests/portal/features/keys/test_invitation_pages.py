@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 
 from tests.portal.support.joining import issue, join, save_code
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
-from tests.shared.browser.legible import legible
+from tests.shared.server.browser.legible import legible
 from thidua.client.invitation_link import InvitationLink
 from thidua.contracts import units as u
 

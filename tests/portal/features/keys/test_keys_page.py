@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 
 from services.portal.features.keys.key_pages import TEMPLATES
 from tests.portal.support.open_desk import AUTHORITY, ORIGIN, OpenDesk
-from tests.shared.browser.legible import legible
+from tests.shared.server.browser.legible import legible
 from thidua.cli.app import app
 from thidua.client.key_request import KeyRequest
 from thidua.contracts import units as u

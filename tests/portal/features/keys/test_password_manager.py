@@ -5,8 +5,8 @@ from playwright.sync_api import expect
 
 from tests.portal.features.keys.code_site import CODE, PASSPHRASE, MembersOnlySite, Site
 from tests.portal.support.joining import join
-from tests.shared.browser.legible import legible
-from tests.shared.browser.password_fields import savable_fields
+from tests.shared.server.browser.legible import legible
+from tests.shared.server.browser.password_fields import savable_fields
 
 pytestmark = pytest.mark.page
 

@@ -8,8 +8,8 @@ from sqlalchemy import create_engine, make_url, text
 
 from services.common.access.credentials import ACCESS_COOKIE
 from services.tools.demo.format import read_scenario
-from tests.shared.browser.axe import barriers
-from tests.shared.browser.threads import browser_sandbox
+from tests.shared.server.browser.axe import barriers
+from tests.shared.server.browser.threads import browser_sandbox
 from tests.support.paths import THREE
 from tests.support.played import with_lines
 from thidua.client.door_client import DoorClient

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.portal.features.recording.paper_year import PAPER, empty_year
 from tests.portal.journeys.played_desk import Seated
 from tests.rules.recorded_year import AUTHORITY, CYCLE
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 
 
 @pytest.mark.page

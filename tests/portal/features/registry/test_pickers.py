@@ -13,7 +13,7 @@ from services.portal.core.forms.forms import MAX_LISTED_OPTIONS
 from tests.portal.features.home.screens import DESK, Screen, screen
 from tests.portal.features.task_forms.award_decision import events
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 from tests.support.clock import this_year
 from thidua.contracts import units as u
 

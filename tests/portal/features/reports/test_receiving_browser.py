@@ -10,8 +10,8 @@ from playwright.sync_api import expect
 
 from tests.portal.support.sitting import open_key
 from tests.portal.support.two_clusters import FIRST, OLD_SCORE_DRAFT, OLD_SCORE_FORM, two_clusters
-from tests.shared.browser.actions import follow
-from tests.shared.browser.threads import browser_sandbox
+from tests.shared.server.browser.actions import follow
+from tests.shared.server.browser.threads import browser_sandbox
 from tests.support.clock import unix_time
 from thidua.client.door_client import DoorClient
 from thidua_server.service.embedded_redis import LOOPBACK

@@ -14,7 +14,7 @@ from tests.portal.features.secret_ballots.ceremony import (
     UNITS,
     Ceremony,
 )
-from tests.shared.browser.door import respond
+from tests.shared.server.browser.door import respond
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms
 from thidua.contracts import ballots as b

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 
 from tests.ballots.secret_ballots.phieu_kin import UUID
 from tests.portal.features.secret_ballots.ceremony import OWNER, Ceremony, press, reaches
-from tests.shared.browser.actions import screenshot
+from tests.shared.server.browser.actions import screenshot
 from thidua.contracts import secret_ballots as s
 from thidua.log.entry import read_entry
 from thidua.voting.group import BELENIOS_2048 as GROUP

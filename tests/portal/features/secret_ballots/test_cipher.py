@@ -8,7 +8,7 @@ import pytest
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
 from services.portal.features.secret_ballots.routes import FEATURE
-from tests.shared.browser.script import Script
+from tests.shared.server.browser.script import Script
 
 [LIBRARY] = FEATURE.libraries
 FILES = {path.name: path.read_bytes() for path in (*LIBRARY.glob("*.js"), LIBRARY / "LICENSE")}

@@ -21,8 +21,8 @@ from tests.portal.features.secret_ballots.forgeries import (
     Forgery,
     sum_of_an_open_box,
 )
-from tests.shared.browser.fixtures import TIMEOUT_MS
 from tests.shared.custody.desks import PASSPHRASE
+from tests.shared.server.browser.fixtures import TIMEOUT_MS
 from thidua.cli import custody
 from thidua.cli.app import main
 from thidua.tlog.policy import Policy, write_policy

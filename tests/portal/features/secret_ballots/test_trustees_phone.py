@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.ballots.secret_ballots.phieu_kin import NAME, draft
 from tests.portal.features.secret_ballots.ceremony import CYCLE, PATH, press, reaches
 from tests.portal.features.secret_ballots.forgeries import DishonestSite, Forgery
-from tests.shared.browser.actions import screenshot
+from tests.shared.server.browser.actions import screenshot
 from thidua.log.entry import read_entry
 
 pytestmark = pytest.mark.page

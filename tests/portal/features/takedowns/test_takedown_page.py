@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.support.open_desk import OpenDesk
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 from thidua.contracts import units as u
 
 pytestmark = pytest.mark.page

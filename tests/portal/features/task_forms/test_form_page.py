@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -6,7 +6,7 @@ from services.portal.core.workspace.draft import Change, format_draft
 from tests.portal.features.workspace.office import ANSWERS, SET_UP, day, new_cluster
 from tests.portal.support.open_desk import AUTHORITY
 from tests.portal.support.sitting import open_key
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 from tests.support.clock import LAST_YEAR
 
 YEAR = LAST_YEAR + 1

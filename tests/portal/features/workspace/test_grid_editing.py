@@ -21,7 +21,7 @@ from tests.portal.features.workspace.office import (
 )
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.sitting import PASSPHRASE
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 from tests.support.seeds import seeds
 
 pytestmark = pytest.mark.page

@@ -13,7 +13,7 @@ from tests.portal.features.workspace.grid_page import (
     review,
 )
 from tests.portal.features.workspace.office import SET_UP, day, new_cluster, scoring_table
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 
 pytestmark = pytest.mark.page
 

@@ -14,7 +14,7 @@ from tests.portal.features.workspace.phone import (
 )
 from tests.portal.journeys.first_ballot import first_ballot, opens
 from tests.portal.journeys.played_desk import PlayedDesk, Seated
-from tests.shared.browser.actions import follow
+from tests.shared.server.browser.actions import follow
 from tests.support.paths import THREE
 from thidua.contracts import ballots as b
 

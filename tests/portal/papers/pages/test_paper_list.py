@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from services.tools.auditing.papers import read_details
 from tests.portal.support.open_desk import AUTHORITY, OpenDesk
 from tests.portal.support.word_files import read_word
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 
 CYCLE = f"{AUTHORITY}/BGPB/2020"
 SIGNER = "Bà Zxq Thị A"

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.portal.support.joining import save_code
-from tests.shared.browser.fixtures import browser
+from tests.shared.server.browser.fixtures import browser
 from tests.support.waiting import wait_until
 from tests.tools.running.serve.running import Served, succeeded
 

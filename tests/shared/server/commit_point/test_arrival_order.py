@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from tests.shared.counting_service import FOUNDING, NOON, ORIGIN
+from tests.shared.server.counting_service import FOUNDING, NOON, ORIGIN
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
 from thidua.contracts.units import ClockCorrected

@@ -7,7 +7,7 @@ from typing import Any, Final
 import pytest
 from playwright.sync_api import Page
 
-from tests.shared.browser.door import Chains, Door
+from tests.shared.server.browser.door import Chains, Door
 from thidua.signing import Algorithm, SigningKey
 from thidua_server import browser as scripts
 

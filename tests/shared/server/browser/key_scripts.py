@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.shared.browser.script import Script
+from tests.shared.server.browser.script import Script
 from thidua_server import browser
 
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from tests.shared.browser.axe import barriers
+from tests.shared.server.browser.axe import barriers
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page

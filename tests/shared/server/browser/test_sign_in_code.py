@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from tests.shared.browser.key_scripts import script
-from tests.shared.browser.script import ScriptFaultError
-from tests.shared.browser.sign_in_codes import ORDER, code_of, derive_key, spki_of
+from tests.shared.server.browser.key_scripts import script
+from tests.shared.server.browser.script import ScriptFaultError
+from tests.shared.server.browser.sign_in_codes import ORDER, code_of, derive_key, spki_of
 from thidua.signing import VerifyingKey, parse_jws
 
 __all__ = ["script"]

@@ -8,9 +8,9 @@ from typing import Final
 
 import pytest
 
-from tests.shared.browser.door import sealed
-from tests.shared.browser.key_scripts import script
-from tests.shared.browser.script import Script, ScriptFaultError
+from tests.shared.server.browser.door import sealed
+from tests.shared.server.browser.key_scripts import script
+from tests.shared.server.browser.script import Script, ScriptFaultError
 from thidua.signing import Algorithm, SigningKey
 
 __all__ = ["script"]

@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.shared.counting_service import (
+from tests.shared.server.counting_service import (
     BEFORE,
     DEADLINE,
     FOUNDING,

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from services.portal.core import desk
-from tests.shared.browser.door import Chains, Door
-from tests.shared.browser.sending import FILES, KID, ORIGIN, ROOT, event, open_key, script
+from tests.shared.server.browser.door import Chains, Door
+from tests.shared.server.browser.sending import FILES, KID, ORIGIN, ROOT, event, open_key, script
 from thidua.signing import Algorithm, SigningKey
 from thidua.signing.base64url import encode_base64url
 

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.shared.browser.sending import KID, ROOT, WORDS, door, open_key, page, script
+from tests.shared.server.browser.sending import KID, ROOT, WORDS, door, open_key, page, script
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
-    from tests.shared.browser.door import Door
+    from tests.shared.server.browser.door import Door
 
 __all__ = ["door", "page"]
 

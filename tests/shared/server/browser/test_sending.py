@@ -7,8 +7,17 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from tests.shared.browser.door import Chains, Door
-from tests.shared.browser.sending import KID, ORIGIN, ROOT, door, event, open_key, page, script
+from tests.shared.server.browser.door import Chains, Door
+from tests.shared.server.browser.sending import (
+    KID,
+    ORIGIN,
+    ROOT,
+    door,
+    event,
+    open_key,
+    page,
+    script,
+)
 from tests.support.clock import real_now
 from thidua.client.door_client import Publisher
 from thidua.deciding.log_index import ChainHead

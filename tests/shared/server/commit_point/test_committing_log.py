@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 import pytest
 from redis.asyncio import Redis
 
-from tests.shared.counting_service import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
+from tests.shared.server.counting_service import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
 from tests.support.seeds import seeds
 from tests.support.servers import own_redis
 from thidua.audit.authentic import Authenticity

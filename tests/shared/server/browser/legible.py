@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from tests.shared.browser.actions import screenshot
+from tests.shared.server.browser.actions import screenshot
 
 if TYPE_CHECKING:
     from pathlib import Path

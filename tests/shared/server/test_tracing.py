@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from redis.exceptions import ResponseError
 
-from tests.shared.counting_service import (
+from tests.shared.server.counting_service import (
     BEFORE,
     DEADLINE,
     UNITS,
