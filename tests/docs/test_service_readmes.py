@@ -61,8 +61,8 @@ def test_reportings_readme_names_the_projections_that_handle_each_event() -> Non
     assert {"sent-reports", "scores", "cycles"} <= set(re.findall(r"\[(.+?)]", row))
 
 
-def test_the_services_readme_names_every_loose_module() -> None:
-    modules = {path.name for path in (ROOT / "services").glob("*.py")} - {"__init__.py"}
+def test_the_services_readme_names_every_common_module() -> None:
+    modules = {path.name for path in (ROOT / "services" / "common").glob("*.py")} - {"__init__.py"}
     assert set(re.findall(r"^\| `(\w+\.py)`", readme("."), re.MULTILINE)) == modules
 
 
