@@ -62,7 +62,7 @@ help:
 	@echo "make fix-scripts      format the JavaScript files that were added since release 0.9.0"
 	@echo "make fix              format the code and apply automatic lint fixes"
 	@echo "make coverage         the tests of make test-all with a branch coverage report"
-	@echo "make bench            benchmarks (ARGS=--short; docs/performance.md lists the other options)"
+	@echo "make bench            benchmarks (ARGS=--short; docs/reference/performance.md lists the other options)"
 	@echo
 	@echo "make golden           regenerate AsyncAPI, OpenAPI, schemas and reference pages"
 	@echo "make judge-version    open the next judge version, unless one is open"

@@ -1,4 +1,4 @@
-# deploy/up adds this override if THIDUA_HOSTS is set. It is the same on every host; see docs/failover.md.
+# deploy/up adds this override if THIDUA_HOSTS is set. It is the same on every host; see docs/operate/failover.md.
 x-hosts: &hosts
   THIDUA_HOSTS: ${THIDUA_HOSTS}
   THIDUA_HOST_ADDRESS: ${THIDUA_HOST_ADDRESS:?set it to the private address of this host, one of THIDUA_HOSTS}

@@ -1,4 +1,4 @@
-# The whole stack on one machine. Start it with `make up` or `docker compose up` at the repository's root; docs/settings.md describes each setting.
+# The whole stack on one machine. Start it with `make up` or `docker compose up` at the repository's root; docs/reference/settings.md describes each setting.
 # Only the site, the door and the voting page are published, and only on the loopback address. With the `tls` profile,
 # only the proxy is published.
 # What cannot be rebuilt is in the data folder, which neither Git nor Docker deletes. `z` labels a mount for SELinux.
@@ -72,7 +72,7 @@ x-access: &access
   THIDUA_ACCESS_FILE: /run/secrets/access
   THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
 
-# The file is empty unless a commit point is configured; see docs/failover.md.
+# The file is empty unless a commit point is configured; see docs/operate/failover.md.
 x-commit-point: &commit_point
   THIDUA_COMMIT_POINT_URL_FILE: /run/secrets/commit_point_url
 
@@ -405,7 +405,7 @@ services:
       <<: *projected
       projector: {condition: service_healthy}
 
-  # Scheduled backups and alerts; see docs/backup.md. It has no private key, and waits for no store, because it reports their failures.
+  # Scheduled backups and alerts; see docs/operate/backups.md. It has no private key, and waits for no store, because it reports their failures.
   caretaker:
     <<: *service
     command: [run, caretaker, --host, 0.0.0.0, --port, "8000"]
@@ -587,7 +587,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by deploy/admin access grant LCA. Manages direct publishing to Redis; see docs/deployment.md.
+  # Run by deploy/admin access grant LCA. Manages direct publishing to Redis; see docs/operate/compose.md.
   access:
     <<: *guarded
     profiles: [access]
@@ -613,7 +613,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by deploy/admin vault list. Opens the vault of personal data, which only the caretaker also reads; see docs/operations.md.
+  # Run by deploy/admin vault list. Opens the vault of personal data, which only the caretaker also reads; see docs/operate/monitoring.md.
   vault:
     <<: *guarded
     profiles: [vault]
@@ -643,7 +643,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by deploy/admin backup /backups/2026-11-25 …, or restore, or upgrade; see docs/backup.md.
+  # Run by deploy/admin backup /backups/2026-11-25 …, or restore, or upgrade; see docs/operate/backups.md.
   operator:
     <<: *guarded
     profiles: [operator]

@@ -3,7 +3,7 @@ A service that keeps each year's pledge, ballots and reports in its own table.
 
     REDIS_URL=redis://subscriber-NAME:PASSWORD@HOST:PORT THIDUA_URL=https://SITE python examples/fifth_service.py
 
-To rebuild the table, start the service on an empty database. See docs/consuming-events.md.
+To rebuild the table, start the service on an empty database. See docs/integrate/receive.md.
 """
 
 import asyncio

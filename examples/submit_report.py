@@ -3,7 +3,7 @@ Submit a unit's half-year report and print its receipt.
 
     python examples/submit_report.py FOLDER BVHTTDL/BGPB/2021
 
-FOLDER holds the unit's `thidua.toml`; `make demo` creates one and prints this command. See docs/publishing.md.
+FOLDER holds the unit's `thidua.toml`; `make demo` creates one and prints this command. See docs/integrate/first-event.md.
 On a real site the report is permanent.
 """
 

@@ -3,7 +3,7 @@ Print the four main events from a subscriber's Redis stream, and then wait for n
 
     REDIS_URL=redis://subscriber-NAME:PASSWORD@HOST:PORT python examples/subscriber.py
 
-`make demo` prints this command with its own URL. See docs/consuming-events.md.
+`make demo` prints this command with its own URL. See docs/integrate/receive.md.
 """
 
 import asyncio

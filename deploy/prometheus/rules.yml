@@ -1,5 +1,5 @@
 # Alerts. `urgency: now` means that work has stopped or the log is at risk; `today` should be handled the same day.
-# docs/operations.md describes the response to each alert under its name.
+# docs/operate/monitoring.md describes the response to each alert under its name.
 groups:
   - name: thidua
     rules:

@@ -1,4 +1,4 @@
-"""The commands of ``docs/first-hour.md`` show what the page says, and leave a real installation unchanged."""
+"""The commands of ``docs/start/first-hour.md`` show what the page says, and leave a real installation unchanged."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from tests.deploy.stack import Stack
     from tests.deploy.steps import Steps
 
-PAGE: Final = ROOT / "docs" / "first-hour.md"
+PAGE: Final = ROOT / "docs" / "start/first-hour.md"
 LINK: Final = re.compile(r"http://\S+/tham-gia#\S+")
 EVENTS_PAGE: Final = "/en/su-kien"
 CYCLE: Final = "BVHTTDL/BGPB/2020"

@@ -1,5 +1,5 @@
 """
-The steps of docs/failover.md: a commit point, a restore from it, and three hosts.
+The steps of docs/operate/failover.md: a commit point, a restore from it, and three hosts.
 
 Each host is a Compose project on this engine. Its address is the gateway of a Docker network of its own.
 The third host runs only Redis and Sentinel, because three complete stacks overload a small machine.
@@ -160,7 +160,9 @@ def _lose_and_restore(stack: Stack) -> None:
     before = stack.entries()
     stack.lose_stores()
     stack.as_root("rm -rf secrets/* backups/* && cp -a backup-keys/one/. secrets/")
-    section = (ROOT / "docs" / "failover.md").read_text(encoding="utf-8").split(RESTORING)[1]
+    section = (
+        (ROOT / "docs" / "operate/failover.md").read_text(encoding="utf-8").split(RESTORING)[1]
+    )
     commands = next(BLOCK.finditer(section))["text"]
     type_in(stack, stack.folder, commands.replace(" restore", " restore --access public"))
     require(stack.entries() == before, "the restored log differs")

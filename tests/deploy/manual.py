@@ -23,7 +23,8 @@ if TYPE_CHECKING:
 
 ROOT: Final = DEPLOY.parent
 MANUAL: Final = [
-    ROOT / "docs" / f"{page}.md" for page in ("deployment", "operations", "backup", "security")
+    ROOT / "docs" / "operate" / f"{page}.md"
+    for page in ("compose", "monitoring", "backups", "keys")
 ]
 TLS: Final = "TLS"
 BACKUP: Final = "Backup"

@@ -43,7 +43,7 @@ def prove_profiles(stack, steps):
         _start(own)
         run("docker", "volume", "inspect", f"{stack.project}_prometheus-data")
     with steps.step("the manual's uninstalling leaves nothing"):
-        manual = (ROOT / "docs/deployment.md").read_text(encoding="utf-8")
+        manual = (ROOT / "docs/operate/compose.md").read_text(encoding="utf-8")
         own.run(
             re.search(r"(?s)## Uninstalling.*?```sh\n(.*?)\n", manual)[1] + f" <<< {stack.project}"
         )

@@ -34,7 +34,7 @@ RULES: Final[list[dict[str, Any]]] = [
     for rule in group["rules"]
 ]
 DASHBOARD: Final[dict[str, Any]] = json.loads((FOLDER / "dashboard.json").read_text("utf-8"))
-MANUAL: Final = (DEPLOY.parent / "docs" / "operations.md").read_text("utf-8")
+MANUAL: Final = (DEPLOY.parent / "docs" / "operate/monitoring.md").read_text("utf-8")
 NAME: Final = re.compile(r"\b(?:thidua|process)_[a-z0-9_]+\b|\bup\b")
 LABEL: Final = re.compile(
     r"\b([a-z]+)\s*(?:=|!=|=~)\s*\"|\b(?:by|on)\s*\(([^)]*)\)|{{\s*\$?(?:labels\.)?([a-z]+)\s*}}"

@@ -28,7 +28,7 @@ from thidua_server.service.app import ServiceSettings
 from thidua_server.service.settings import Settings
 
 ROOT = DEPLOY.parent
-PAGE = (ROOT / "docs" / "settings.md").read_text("utf-8")
+PAGE = (ROOT / "docs" / "reference/settings.md").read_text("utf-8")
 FIELDS = {
     f"THIDUA_{name}".upper()
     for kind in (

@@ -36,7 +36,7 @@ from thidua.subscriber import GroupLostError
 from thidua_server.service.embedded_redis import LOOPBACK, free_port
 from thidua_server.service.stream_reader import new_client
 
-MANUAL = Path(__file__).parents[2] / "docs" / "consuming-events.md"
+MANUAL = Path(__file__).parents[2] / "docs" / "integrate/receive.md"
 [EXAMPLE] = [block.text for block in blocks(MANUAL) if "app = FastStream(" in block.text]
 NAME = "so-noi-vu"
 STREAM = Names().events(NAME)

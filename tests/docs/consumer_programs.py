@@ -3,7 +3,7 @@
 from tests.docs.markdown_pages import ROOT, blocks
 
 PROGRAMS = [
-    block.text for block in blocks(ROOT / "docs/consuming-events.md") if block.language == "python"
+    block.text for block in blocks(ROOT / "docs/integrate/receive.md") if block.language == "python"
 ]
 
 

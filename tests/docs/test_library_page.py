@@ -9,7 +9,7 @@ import pytest
 import thidua
 from tests.docs.markdown_pages import ROOT, spans
 
-PAGE = ROOT / "docs" / "library.md"
+PAGE = ROOT / "docs" / "reference/library.md"
 NAMED = [
     found for span in spans(PAGE) if (found := re.fullmatch(r"(thidua\.[\w.]+)(?:\((.*)\))?", span))
 ]

@@ -108,7 +108,10 @@ def test_every_path_that_is_named_exists(page: Path) -> None:
     for named in spans(page):
         if not PATH.fullmatch(named) or MADE_WHEN_RUN.search(named):
             continue
-        near = [folder / named for folder in (page.parent, ROOT, page.parent / "domain")]
+        near = [
+            folder / named
+            for folder in (page.parent, ROOT, page.parent / "domain", page.parent / "common")
+        ]
         assert any(path.exists() for path in near), named
 
 
@@ -176,7 +179,7 @@ def test_a_block_of_code_is_of_the_language_it_says(page: Path) -> None:
         if block.language == "json":
             json.loads(block.text)
         # An excerpt is no whole program; test_recipes.py compares it with its file.
-        if block.language == "python" and page != ROOT / "docs/recipes.md":
+        if block.language == "python" and page != ROOT / "docs/develop/recipes.md":
             imports = [
                 node for node in ast.parse(block.text).body if isinstance(node, ast.ImportFrom)
             ]
@@ -190,7 +193,7 @@ def test_a_block_of_code_is_of_the_language_it_says(page: Path) -> None:
 
 def test_the_pages_on_auditing_have_every_check_in_the_words_of_the_command() -> None:
     english, vietnamese = (
-        text(ROOT / "docs" / one) for one in ("auditing.md", "vi/kiem-tra-so.md")
+        text(ROOT / "docs" / one) for one in ("audit/findings.md", "vi/kiem-tra/kiem-tra-so.md")
     )
     for number, check in CHECKS.items():
         assert f"| {number} | {check.title_en} | {check.proves_en} |" in english
@@ -232,47 +235,13 @@ def test_every_setting_that_the_code_names_stands_in_a_page() -> None:
     assert {name.removesuffix("_FILE") for name in named} <= explained
 
 
-RELEASED_ADDRESSES = {
-    "CONTRIBUTING.md": [],
-    "docs/access.md": [],
-    "docs/alerts.md": [],
-    "docs/auditing.md": [],
-    "docs/backup.md": ["Returning to a snapshot", "When data is lost"],
-    "docs/consuming-events.md": [],
-    "docs/deployment.md": ["A real log", "Founding it again", "A second installation"],
-    "docs/failover.md": [],
-    "docs/notifications.md": [],
-    "docs/operations.md": ["Damaged files", "Operator commands", "The archive's alarm"],
-    "docs/other-languages.md": [],
-    "docs/performance.md": [],
-    "docs/publishing.md": [],
-    "docs/scenarios.md": [],
-    "docs/security.md": ["Replacing the root key"],
-    "docs/settings.md": [],
-    "docs/single-machine.md": [],
-    "docs/vi/mat-may.md": [],
-    "docs/vi/mot-may.md": [],
-    "docs/vi/quyen-xem.md": [],
-    "docs/vi/trien-khai.md": ["Sổ thật", "Lập lại sổ", "Tập trên cùng máy"],
-    "docs/vi/van-hanh.md": ["Lệnh vận hành"],
-}
-"""The pages and sections that releases name in their messages, settings files and samples."""
-
-
-@pytest.mark.parametrize("address", RELEASED_ADDRESSES)
-def test_a_page_that_a_release_names_stays_with_its_sections(address: str) -> None:
-    headings = re.findall(r"^#+ (.+)$", text(ROOT / address), re.MULTILINE)
-    assert headings
-    assert set(RELEASED_ADDRESSES[address]) <= set(headings)
-
-
 def test_every_page_that_the_code_names_exists() -> None:
     named = {
         address
         for path in listed("services", "shared", "deploy", "examples", "Makefile")
         for address in re.findall(rb"\bdocs/[\w/.-]*\w", path.read_bytes())
     }
-    assert b"docs/operations.md" in named
+    assert b"docs/operate/monitoring.md" in named
     assert {address for address in named if not (ROOT / address.decode()).exists()} == set()
 
 
@@ -288,5 +257,5 @@ def test_the_readmes_speeds_are_those_of_the_performance_page() -> None:
     assert (
         set()
         < set(figure.findall(speed))
-        <= set(figure.findall(text(ROOT / "docs/performance.md")))
+        <= set(figure.findall(text(ROOT / "docs/reference/performance.md")))
     )

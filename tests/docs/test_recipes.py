@@ -6,12 +6,12 @@ from tests.docs.markdown_pages import ROOT, blocks, text
 
 EXAMPLES = [
     block.text.removeprefix("# ").split("\n", 1)
-    for block in blocks(ROOT / "docs/recipes.md")
+    for block in blocks(ROOT / "docs/develop/recipes.md")
     if block.language == "python"
 ]
 CHANGES = [
     block.text.removeprefix("# ").split("\n", 1)
-    for block in blocks(ROOT / "docs/recipes.md")
+    for block in blocks(ROOT / "docs/develop/recipes.md")
     if block.language == "diff"
 ]
 

@@ -74,7 +74,7 @@ def test_the_doors_readme_lists_the_events_that_it_announces() -> None:
 @pytest.mark.parametrize("process", sorted(FACTORIES.keys() - {"reporting"}))
 def test_every_process_is_on_the_map_with_its_port_and_commands(process: str) -> None:
     folder = FACTORIES[process].split(".")[1]
-    architecture = (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8")
+    architecture = (ROOT / "docs" / "develop/architecture.md").read_text(encoding="utf-8")
     commands = section(folder, "Run and test")
     [tests] = re.findall(r"ARGS=(\S+)", commands)
 

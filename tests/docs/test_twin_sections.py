@@ -9,7 +9,12 @@ from services.caretaker.health.problems import Kind
 from tests.docs.markdown_pages import ROOT, SPAN, text
 
 DOCS = ROOT / "docs"
-PAGES = ("vi/mot-may.md", "vi/trien-khai.md", "vi/mat-may.md", "vi/van-hanh.md")
+PAGES = (
+    "vi/van-hanh/mot-may.md",
+    "vi/van-hanh/trien-khai.md",
+    "vi/van-hanh/khoi-phuc.md",
+    "vi/van-hanh/theo-doi.md",
+)
 SHELL_BLOCK = re.compile(r"^ *```sh\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 TWIN = re.compile(r"<!-- twin: (.+) -->")
 COMMAND = re.compile(r"(deploy/admin|thidua admin|make|docker|sudo) ")
@@ -50,13 +55,13 @@ def test_no_command_in_the_english_prose_is_left_out(page):
     assert missing == []
 
 
-@pytest.mark.parametrize("page", ["vi/mot-may.md", "vi/trien-khai.md"])
+@pytest.mark.parametrize("page", ["vi/van-hanh/mot-may.md", "vi/van-hanh/trien-khai.md"])
 def test_a_set_up_page_names_the_root_key_to_remove(page):
     assert re.search(r"xóa khóa gốc `\S+/root\.pem`", text(DOCS / page))
 
 
 def test_every_alert_has_a_row_in_vietnamese():
     rules = re.findall(r"- alert: (\w+)", text(ROOT / "deploy" / "prometheus" / "rules.yml"))
-    table = sections("vi/van-hanh.md")["Xử lý cảnh báo"]
+    table = sections("vi/van-hanh/theo-doi.md")["Xử lý cảnh báo"]
     codes = " ".join(re.findall(r"^\|[^|]+\|([^|]+)\|", table, re.MULTILINE))
     assert sorted(SPAN.findall(codes)) == sorted([*rules, *get_args(Kind)])

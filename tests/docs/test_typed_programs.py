@@ -11,7 +11,7 @@ import pytest
 import thidua
 from tests.docs.markdown_pages import ROOT, python_blocks
 
-PAGES = ("docs/publishing.md", "docs/vi/gui-su-kien.md", "README.md")
+PAGES = ("docs/integrate/first-event.md", "docs/vi/ket-noi/gui-su-kien.md", "README.md")
 MISTAKES = {
     "event_name": ("events.VoteCast", "events.VoteCasted"),
     "field": ("summary=", "sumary="),

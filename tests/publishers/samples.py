@@ -17,7 +17,7 @@ import pytest
 from tests.system.one_unit import AUTHORITY, OneUnit
 
 ROOT: Final = Path(__file__).parents[2]
-PAGE: Final = (ROOT / "docs" / "other-languages.md").read_text(encoding="utf-8")
+PAGE: Final = (ROOT / "docs" / "integrate/other-languages.md").read_text(encoding="utf-8")
 CSHARP: Final = ROOT / "shared" / "samples" / "csharp" / "Publish.cs"
 APPOINTED: Final = "thidua.units.delegate-appointed.v1"
 PROGRAMS: Final = {"curl": ["curl", "openssl"]}
@@ -25,7 +25,7 @@ PROGRAMS: Final = {"curl": ["curl", "openssl"]}
 
 
 class Sample(NamedTuple):
-    """A row of the table in ``docs/other-languages.md``: the command to run and the Debian packages that it needs."""
+    """A row of the table in ``docs/integrate/other-languages.md``: the command to run and the Debian packages that it needs."""
 
     command: list[str]
     packages: list[str]

@@ -1,4 +1,4 @@
-"""Every sample of docs/other-languages.md, run by the command that stands there: its events are recorded, its receipt holds."""
+"""Every sample of docs/integrate/other-languages.md, run by the command that stands there: its events are recorded, its receipt holds."""
 
 from __future__ import annotations
 

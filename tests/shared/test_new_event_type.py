@@ -96,11 +96,11 @@ def lacks_of(kind):
 def open_version_lacks_of(word):
     if not any(word in change.en for change in CHANGES[NEWEST]):
         yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"
-    rules = (ROOT / "docs/rules.md").read_text("utf-8")
+    rules = (ROOT / "docs/rules/overview.md").read_text("utf-8")
     if f"`{word}`" not in rules:
-        yield "docs/rules.md: a sentence with the short name in backticks"
+        yield "docs/rules/overview.md: a sentence with the short name in backticks"
     if f"\n| {NEWEST} | " not in rules.partition("## Earlier versions")[2]:
-        yield f"docs/rules.md: a row for version {NEWEST} in the table of earlier versions"
+        yield f"docs/rules/overview.md: a row for version {NEWEST} in the table of earlier versions"
 
 
 def uncounted_nouns(kind, sentence):
@@ -181,8 +181,8 @@ def test_an_event_type_that_nobody_knows_is_called_by_its_wire_name() -> None:
 
 
 def test_an_event_type_stands_nowhere_but_where_the_recipe_says() -> None:
-    """Another place that must know every type: let it follow from these, or name it in docs/recipes.md."""
-    text = (ROOT / "docs/recipes.md").read_text(encoding="utf-8")
+    """Another place that must know every type: let it follow from these, or name it in docs/develop/recipes.md."""
+    text = (ROOT / "docs/develop/recipes.md").read_text(encoding="utf-8")
     recipe = text.partition("## A new event type\n")[2].partition("**A later version")[0]
     places = re.findall(r"(?:`|# )((?:[\w.-]+/)+[\w.-]*)[`\n]", recipe)
     known = [

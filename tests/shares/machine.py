@@ -45,7 +45,7 @@ class Share:
 
     def options_in_manual(self):
         """Return the options of the manual's mount line, without the credentials."""
-        lines = (ROOT / "docs" / "backup.md").read_text(encoding="utf-8").splitlines()
+        lines = (ROOT / "docs" / "operate/backups.md").read_text(encoding="utf-8").splitlines()
         [fields] = (
             line.split("`")[1].split() for line in lines if f" /mnt/nas {self.kind} " in line
         )

@@ -19,7 +19,9 @@ from thidua.client.feed import _WAIT_SECONDS
 pytestmark = pytest.mark.system
 
 [EXAMPLE] = [
-    block.text for block in blocks(ROOT / "docs" / "publishing.md") if "AsyncClient" in block.text
+    block.text
+    for block in blocks(ROOT / "docs" / "integrate/first-event.md")
+    if "AsyncClient" in block.text
 ]
 YEAR = "BVHTTDL/BGPB/2021"
 START = f"""

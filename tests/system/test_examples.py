@@ -22,7 +22,7 @@ from thidua.log import Names
 pytestmark = pytest.mark.system
 
 README = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
-LIBRARY = PUBLISHING_PAGE.with_name("library.md").read_text(encoding="utf-8")
+LIBRARY = (PUBLISHING_PAGE.parents[1] / "reference/library.md").read_text(encoding="utf-8")
 STEPS = ("thidua event ", "sed ", "thidua key rotate ")
 """The beginnings of the manual's commands that need nothing but a key and a running site."""
 

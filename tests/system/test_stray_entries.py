@@ -24,7 +24,9 @@ pytestmark = pytest.mark.system
 
 INBOX = Names().inbox("units")
 TYPE = "thidua.units.cluster-formed.v1"
-[REMEDY] = re.findall(r"deploy/admin log (remove-strays.*)", text(ROOT / "docs" / "operations.md"))
+[REMEDY] = re.findall(
+    r"deploy/admin log (remove-strays.*)", text(ROOT / "docs" / "operate/monitoring.md")
+)
 
 
 class Site(OneUnit):

@@ -79,7 +79,7 @@ class AlertMessage:
                 "\nXem chi tiết trên máy đó / for details, run on that host:",
                 self.installation.command(Suggestion.STATUS),
             )
-            yield "Hướng dẫn / manual: docs/vi/van-hanh.md, docs/operations.md"
+            yield "Hướng dẫn / manual: docs/vi/van-hanh/theo-doi.md, docs/operate/monitoring.md"
         if self.alert.ended:
             yield "\nKhông còn ghi nhận / no longer reported:"
             yield from map(_describe, self.alert.ended.values())

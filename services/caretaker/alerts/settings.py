@@ -37,7 +37,7 @@ class InvalidAlertsError(SettingsError):
                 "hãy sửa rồi khởi động lại caretaker hoặc thidua serve",
                 "correct it, then restart the caretaker or thidua serve",
             ),
-            " (docs/vi/van-hanh.md, docs/alerts.md)",
+            " (docs/vi/van-hanh/theo-doi.md, docs/operate/alerts.md)",
         )
 
 

@@ -28,8 +28,8 @@ if TYPE_CHECKING:
 _SAMPLE: Final = b"thidua\n" * 1000
 _SAMPLE_PATH: Final = "files/sample"
 _MANUAL: Final = both(
-    "Xem docs/vi/mat-may.md, mục Sao lưu lên NAS.",
-    "See docs/backup.md, A folder on other hardware.",
+    "Xem docs/vi/van-hanh/khoi-phuc.md, mục Sao lưu lên NAS.",
+    "See docs/operate/backups.md, A folder on other hardware.",
 )
 
 

@@ -34,7 +34,7 @@ Model = TypeVar("Model", bound=BaseModel)
 class ScenarioError(RejectError):
     """A scenario file is invalid; the message gives the line number and what was expected."""
 
-    remedy = "Xem docs/scenarios.md / the format is described in docs/scenarios.md"
+    remedy = "Xem docs/develop/scenarios.md / the format is described in docs/develop/scenarios.md"
 
     def __init__(self, line: int, fault: str) -> None:
         super().__init__(concat(both(f"dòng {line}", f"line {line}"), ": ", fault))

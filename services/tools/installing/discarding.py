@@ -48,9 +48,9 @@ class LogNotDiscardableError(RejectError):
 
     remedy = both(
         "Sổ thật đã nhận sự kiện, kể cả khóa của người dùng đầu tiên, thì được giữ vĩnh viễn. Muốn lập sổ khác trên máy này, "
-        "xem docs/vi/trien-khai.md, mục Tập trên cùng máy; với thidua serve, chọn --data và --port khác.",
+        "xem docs/vi/van-hanh/trien-khai.md, mục Tập trên cùng máy; với thidua serve, chọn --data và --port khác.",
         "A real log is permanent once it has received an event, even its first user's key. For another log on this machine, "
-        "see docs/deployment.md, A second installation; with thidua serve, choose another --data and --port.",
+        "see docs/operate/compose.md, A second installation; with thidua serve, choose another --data and --port.",
     )
 
     def __init__(self, origin: str, what: str) -> None:

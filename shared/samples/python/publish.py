@@ -3,7 +3,7 @@ Gửi một sự kiện đã ký lên cổng tiếp nhận, chỉ cần gói `cr
 
     python3 publish.py TYPE SUBJECT DATA.json [ID]
 
-THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/other-languages.md.
+THIDUA_URL, THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE, THIDUA_DOOR_KEY (PEM): docs/integrate/other-languages.md.
 Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
 Không có ID thì mỗi lần chạy là một sự kiện mới. / Without an ID, every run is a new event.
 """

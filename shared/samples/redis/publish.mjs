@@ -3,7 +3,7 @@
 //     node publish.mjs TYPE SUBJECT DATA.json
 //
 // THIDUA_REDIS host:port, THIDUA_REDIS_PASSWORD (tệp / file), THIDUA_HEADS (tệp giữ đầu chuỗi / file that keeps the chain's
-// heads), THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE: docs/other-languages.md.
+// heads), THIDUA_ORIGIN, THIDUA_KEY (PEM), THIDUA_KID, THIDUA_SOURCE: docs/integrate/other-languages.md.
 // Kết thúc / exit: 0 đã ghi / recorded, 3 bị từ chối / refused, 1 chưa có kết quả / no result.
 // Mẫu này không tự chống gửi trùng, không thử lại khi tiến trình khác dùng cùng khóa, không chuẩn hóa chữ về NFC.
 // It does not recognise a repeated run, retry when another worker uses the key, or normalise text to NFC.

@@ -3,7 +3,7 @@ The event log with a commit point: a batch is stored in the bucket first and app
 
 Every entry in Redis is therefore already durable, and no reader needs to know about the bucket. After a
 failover Redis can be behind the commit point but never differ from it, so adding the missing batches repairs
-it. See decision 14 in docs/decisions.md.
+it. See decision 14 in docs/develop/decisions.md.
 """
 
 from __future__ import annotations

@@ -60,8 +60,8 @@ class StoreFault(Enum):
     )
     TABLES = (
         both(
-            "thiếu bảng số liệu; nếu projector đã chạy, hãy dựng lại theo docs/vi/mat-may.md",
-            "tables are missing; if the projector has started, rebuild the read models (docs/backup.md, When data is lost, step 3)",
+            "thiếu bảng số liệu; nếu projector đã chạy, hãy dựng lại theo docs/vi/van-hanh/khoi-phuc.md",
+            "tables are missing; if the projector has started, rebuild the read models (docs/operate/backups.md, When data is lost, step 3)",
         ),
         both("Các bảng này được dựng lại từ sổ.", "These tables are rebuilt from the log."),
     )

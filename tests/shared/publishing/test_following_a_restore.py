@@ -33,7 +33,11 @@ def surviving(client, cursor):
 
 def manuals_follower():
     names = {"thidua": thidua}
-    [block] = [one for one in python_blocks("docs/publishing.md") if "def collect_reports" in one]
+    [block] = [
+        one
+        for one in python_blocks("docs/integrate/first-event.md")
+        if "def collect_reports" in one
+    ]
     exec(block, names)
     return names["collect_reports"]
 

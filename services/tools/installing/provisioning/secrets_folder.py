@@ -100,11 +100,11 @@ SIGNATURE_ROOTS: Final = (
 )
 
 WEBHOOKS: Final = (
-    "# The receivers of webhooks, one [endpoints.NAME] table each; see docs/notifications.md.\n"
+    "# The receivers of webhooks, one [endpoints.NAME] table each; see docs/operate/mail.md.\n"
 )
 
 ALERTS: Final = (
-    "# Who is alerted when the system needs attention; see docs/alerts.md. For example:\n"
+    "# Who is alerted when the system needs attention; see docs/operate/alerts.md. For example:\n"
     '# mail = ["operator@example.gov.vn"]\n'
     "# Write mail, heartbeat and other general keys above the first [webhooks.NAME] table.\n"
 )
@@ -133,8 +133,8 @@ class LogNameMismatchError(RejectError):
     def diagnostics(self) -> str:
         """Return the setting that fixes the error and a pointer to the instructions for starting a new log."""
         return both(
-            f"Sửa lại THIDUA_ORIGIN={self.recorded}. Muốn lập sổ khác: docs/vi/trien-khai.md, mục Lập lại sổ.",
-            f"Set THIDUA_ORIGIN={self.recorded} again. For another log: docs/deployment.md, Founding it again.",
+            f"Sửa lại THIDUA_ORIGIN={self.recorded}. Muốn lập sổ khác: docs/vi/van-hanh/trien-khai.md, mục Lập lại sổ.",
+            f"Set THIDUA_ORIGIN={self.recorded} again. For another log: docs/operate/compose.md, Founding it again.",
         )
 
 

@@ -43,7 +43,7 @@ _FORMER_ROOT_KEY: Final = concat(
     ),
     "; ",
     both("xem", "see"),
-    " docs/security.md#replacing-the-root-key",
+    " docs/operate/keys.md#replacing-the-root-key",
 )
 
 

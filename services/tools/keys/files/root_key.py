@@ -40,9 +40,9 @@ class RootKeyAbsentError(KeyFileError):
     """The root key is not on the machine, which is how the manual says to keep it."""
 
     remedy = both(
-        "Hãy thêm --root-key (với lệnh vault: --key-file) và thư mục bản sao khóa có khóa gốc; chỉ tạo khóa mới khi đã mất mọi bản sao. Xem docs/vi/mat-may.md, mục Dùng lại khóa gốc.",
+        "Hãy thêm --root-key (với lệnh vault: --key-file) và thư mục bản sao khóa có khóa gốc; chỉ tạo khóa mới khi đã mất mọi bản sao. Xem docs/vi/van-hanh/khoi-phuc.md, mục Dùng lại khóa gốc.",
         "Add --root-key (for the vault: --key-file) with the folder of a copy of the keys that has it; create a new key only if every copy is lost. "
-        "See docs/backup.md, Using the root key again.",
+        "See docs/operate/backups.md, Using the root key again.",
     )
 
     def __init__(self, path: Path) -> None:
@@ -56,7 +56,7 @@ class RootKeyInactiveError(RejectError):
         both("Hãy dùng tệp của khóa gốc hiện tại.", "Use the file of the current root key."),
         " ",
         both("Xem", "see"),
-        " docs/security.md#replacing-the-root-key",
+        " docs/operate/keys.md#replacing-the-root-key",
     )
 
     def __init__(self, path: Path, authority: str) -> None:

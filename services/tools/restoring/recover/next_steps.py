@@ -72,8 +72,8 @@ def describe_next_steps(
         yield concat(f"{number}. ", step)
     if outcome.may_have_lost:
         yield both(
-            "Chi tiết: docs/vi/mat-may.md, mục Sau khi khôi phục.",
-            "Details: docs/backup.md, After a restore.",
+            "Chi tiết: docs/vi/van-hanh/khoi-phuc.md, mục Sau khi khôi phục.",
+            "Details: docs/operate/backups.md, After a restore.",
         )
 
 
@@ -170,10 +170,10 @@ def _afterwards(site: Site, outcome: Outcome, surroundings: Surroundings) -> Ite
         return
     if not site.is_started:
         yield both(
-            "Cho hệ thống tự chạy khi bật máy: docs/vi/mot-may.md, mục Tự chạy khi bật máy.",
-            "Make it start at boot: docs/single-machine.md, Start at boot.",
+            "Cho hệ thống tự chạy khi bật máy: docs/vi/van-hanh/mot-may.md, mục Tự chạy khi bật máy.",
+            "Make it start at boot: docs/operate/one-machine.md, Start at boot.",
         )
     yield both(
-        "Nếu máy cũ bị lấy cắp, phải thay mọi khóa: docs/vi/van-hanh.md, mục Có người nghỉ việc hoặc máy chủ bị lấy cắp.",
-        "If the old machine was stolen, replace every key: docs/security.md#somebody-left-or-the-server-was-stolen",
+        "Nếu máy cũ bị lấy cắp, phải thay mọi khóa: docs/vi/van-hanh/theo-doi.md, mục Có người nghỉ việc hoặc máy chủ bị lấy cắp.",
+        "If the old machine was stolen, replace every key: docs/operate/keys.md#somebody-left-or-the-server-was-stolen",
     )

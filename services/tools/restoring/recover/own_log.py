@@ -42,8 +42,8 @@ class InstalledError(RejectError):
     """The machine has a log that the recovery must not replace."""
 
     remedy = both(
-        "Chưa đổi gì. Muốn thử bản sao lưu, dùng --rehearse. Muốn bỏ sổ này, xem docs/vi/mat-may.md, mục Làm trống bản cài đặt.",
-        "Nothing was changed. To test a backup, use --rehearse. To give up this log, see docs/backup.md, Emptying an installation.",
+        "Chưa đổi gì. Muốn thử bản sao lưu, dùng --rehearse. Muốn bỏ sổ này, xem docs/vi/van-hanh/khoi-phuc.md, mục Làm trống bản cài đặt.",
+        "Nothing was changed. To test a backup, use --rehearse. To give up this log, see docs/operate/backups.md, Emptying an installation.",
     )
 
     def __init__(self, archive: Path, why: str) -> None:

@@ -33,8 +33,8 @@ class EntriesLostError(StopError):
     """A witness has seen more log entries than the backup contains; nothing was written."""
 
     remedy = both(
-        "Tìm bản sao lưu mới hơn, hoặc bản lưu trữ do các tỉnh giữ (docs/vi/mat-may.md). Không còn bản nào: --accept-loss.",
-        "Find a newer backup, or a province's copy of the archive (docs/backup.md). If there is none, use --accept-loss.",
+        "Tìm bản sao lưu mới hơn, hoặc bản lưu trữ do các tỉnh giữ (docs/vi/van-hanh/khoi-phuc.md). Không còn bản nào: --accept-loss.",
+        "Find a newer backup, or a province's copy of the archive (docs/operate/backups.md). If there is none, use --accept-loss.",
     )
 
     def __init__(self, ours: int, seen: Mapping[str, int]) -> None:

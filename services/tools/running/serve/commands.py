@@ -437,5 +437,8 @@ def _welcome_lines(
     if link is not None:
         yield ""
         yield from setup_link_lines(site, link)
-        yield both("Hướng dẫn", "manual") + ": docs/vi/mot-may.md, docs/single-machine.md"
+        yield (
+            both("Hướng dẫn", "manual")
+            + ": docs/vi/van-hanh/mot-may.md, docs/operate/one-machine.md"
+        )
     yield both("Ctrl-C để dừng", "press Ctrl-C to stop")

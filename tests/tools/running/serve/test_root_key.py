@@ -1,4 +1,4 @@
-"""A members-only installation after its root key is replaced as ``docs/security.md`` says, with an encrypted copy of the keys."""
+"""A members-only installation after its root key is replaced as ``docs/operate/keys.md`` says, with an encrypted copy of the keys."""
 
 import json
 import shutil
