@@ -130,7 +130,7 @@ class Verified:
             "papers": [paper.document() for paper in self.papers],
             "checks": [
                 {
-                    **{name: value for name, value in asdict(result).items() if name != "_detail"},
+                    **{name: value for name, value in asdict(result).items() if name != "detail"},
                     "verdict": str(result.verdict),
                     "title": CHECKS[result.check].title_en,
                 }
@@ -145,7 +145,7 @@ class Task:
     The input and options of a log verification.
 
     Three fields come from the installed services package. ``judges`` holds the rules that accept or refuse
-    events, ``rebuilding`` rebuilds the read models from the log, and ``_inspecting`` its papers and results.
+    events, ``rebuilding`` rebuilds the read models from the log, and ``inspecting`` its papers and results.
     """
 
     folder: Path

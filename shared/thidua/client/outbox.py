@@ -254,7 +254,7 @@ class Outbox:
             return _find_repeat(connection, event, encode_data(event))
 
     def event_to_send(self, event: Outgoing, now: datetime) -> tuple[Outgoing, datetime]:
-        """Return *event* as :meth:`_queue_all` would store it, and its time."""
+        """Return *event* as :meth:`queue_all` would store it, and its time."""
         with self._store.reading() as connection:
             return event_to_send(connection, event, encode_data(event), now)
 
