@@ -3,6 +3,7 @@
 import io
 import json
 import shlex
+from dataclasses import replace
 
 import pytest
 from docx import Document
@@ -13,9 +14,13 @@ from services.portal.papers.layout.certificates import Printing, calibration_fil
 from services.portal.papers.layout.details import Details
 from tests.audit.commands import APP
 from tests.audit.held_papers import download, edited, with_part
+from thidua.audit.installed import task_with_installed_rules
 from thidua.audit.paper_files import read_papers
+from thidua.audit.review import PublisherEvidence
 from thidua.audit.verified_archive import hold
+from thidua.audit.verifying import verify
 from thidua.cli.app import app
+from thidua.cli.verify import _fails_on_warnings
 from thidua.excel.container import MAX_FILE, unpacked
 from thidua.tlog.key_fingerprint import key_fingerprint
 
@@ -83,6 +88,39 @@ def test_typed_details_stay_unconfirmed(archive, tmp_path):
     typed = Details({key: "20/11/2020" for key in asked.blanks if key.endswith("/ngay")})
     papers = download(archive, "to-trinh", tmp_path / "filled", details=typed)
     assert check(archive, *papers) == (0, [("continued", False)] * 2)
+
+
+@pytest.mark.parametrize("suffix", [".doc", ".odt", ".pdf"])
+def test_a_document_that_cannot_be_read_does_not_pass_beside_an_honest_one(
+    archive, ranking, tmp_path, suffix
+):
+    (tmp_path / "honest.docx").write_bytes(ranking[0].read_bytes())
+    (tmp_path / f"forged{suffix}").write_bytes(b"\xd0\xcf\x11\xe0 another winner")
+
+    result = run(archive, "--paper", tmp_path)
+
+    assert result.exit_code == 9
+    assert f"forged{suffix}" in result.stdout
+
+
+def fails_strict(archive, paper):
+    """Leave out the warning about the example year's root key, for which --strict would fail anyway."""
+    task = task_with_installed_rules(archive.folder, archive.policy)
+    found = verify(replace(task, jobs=1, evidence=PublisherEvidence(papers=read_papers([paper]))))
+    assert found.holds
+    return _fails_on_warnings(replace(found, caveats=()))
+
+
+@pytest.mark.parametrize(
+    ("text", "fails"), [("Nguyễn Văn An", False), ("Tặng Cờ thi đua cho Sơn La", True)]
+)
+def test_strict_fails_a_paper_that_states_a_result_in_a_blank(archive, tmp_path, text, fails):
+    asked = Details()
+    download(archive, "xep-hang", tmp_path / "blank", details=asked)
+    typed = Details({next(key for key in asked.blanks if "ky" in key): text})
+    word, _ = download(archive, "xep-hang", tmp_path / "filled", details=typed)
+
+    assert fails_strict(archive, word) == fails
 
 
 def test_the_differing_row_is_shown_with_a_command_that_rebuilds_the_paper(

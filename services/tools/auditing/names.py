@@ -24,8 +24,8 @@ def name_the_years(entries: Iterable[tuple[int, bytes]], chain: Explanation, giv
     """Answer a question about an unknown year with the years in the log."""
     years = _subjects(entries, u.CycleOpened)
     chain.set_not_found(
-        f"không có năm thi đua {given}; các năm có trong sổ: {years}",
-        f"there is no year {given}; the years in the log: {years}",
+        f"tại thời điểm được hỏi, không có năm thi đua {given}; các năm có trong sổ: {years}",
+        f"at the time in question, there is no year {given}; the years in the log: {years}",
     )
 
 

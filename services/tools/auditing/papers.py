@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 
 class NoSuchDocumentError(RejectError):
-    """The error raised if the cycle or document kind is unknown, or the log lacks the data for it at that position."""
+    """The error raised if the document kind is unknown, or the log lacks the data for it at that position."""
 
     def __init__(self, requested: str, position: int) -> None:
         known = ", ".join(DOCUMENT_KINDS)
@@ -45,6 +45,18 @@ class NoSuchDocumentError(RejectError):
                 "; ",
                 both("có", "known"),
                 f": {known}",
+            )
+        )
+
+
+class UnknownYearError(RejectError):
+    """The error raised for a year that the log had not opened by a position."""
+
+    def __init__(self, cycle: str, position: int) -> None:
+        super().__init__(
+            both(
+                f"đến vị trí {position}, sổ không có năm thi đua {cycle}",
+                f"up to position {position}, the log has no year {cycle}",
             )
         )
 
@@ -110,10 +122,11 @@ def write_documents(
     )
     written = []
     with replay_masked(archive, position) as read:
-        if find_cycle(read, cycle):
-            for file in render_files(read, boxes, cycle, footer, kind, details=details):
-                write_document(into / file.name, file.content)
-                written.append(into / file.name)
+        if not find_cycle(read, cycle):
+            raise UnknownYearError(cycle, position)
+        for file in render_files(read, boxes, cycle, footer, kind, details=details):
+            write_document(into / file.name, file.content)
+            written.append(into / file.name)
     if not written:
         raise NoSuchDocumentError(" ".join(filter(None, (cycle, kind))), position)
     return written

@@ -38,17 +38,16 @@ _CERTIFICATE: Final = {"bottom": "850", "left": "850", "header": "0", "footer": 
 """A certificate is printed on a blank, so it has no footer and is known only by its margins."""
 _PICTURE_SUFFIXES: Final = (".png", ".jpg", ".jpeg")
 _PICTURE_SIGNATURES: Final = (b"\x89PNG", b"\xff\xd8\xff")
-_OLD_FORMAT: Final = both(
-    "tệp có định dạng cũ; hãy mở rồi lưu lại thành .docx hoặc .xlsx",
-    "the file has an old format; open it, and save it as .docx or .xlsx",
+_OTHER_FORMAT: Final = both(
+    "không đọc định dạng này; hãy mở rồi lưu lại thành .docx hoặc .xlsx",
+    "this format is not read; open the file, and save it as .docx or .xlsx",
 )
 _ADVICE_BY_SUFFIX: Final = {
     ".pdf": both(
         "không đọc tệp PDF; hãy xin tệp Word, hoặc chụp trang có mã QR thành ảnh PNG, JPEG",
         "a PDF is not read; ask for the Word file, or save the page with the QR code as a PNG or JPEG",
     ),
-    ".doc": _OLD_FORMAT,
-    ".xls": _OLD_FORMAT,
+    **dict.fromkeys((".doc", ".xls", ".odt", ".ods", ".rtf"), _OTHER_FORMAT),
     ".zip": both(
         "không đọc tệp ZIP; hãy giải nén vào thư mục tài liệu",
         "a ZIP file is not read; unpack it into the folder of evidence",
@@ -130,7 +129,8 @@ def read_papers(given: Iterable[str | Path]) -> list[Paper]:
             paper
             for file in files
             for paper in _read_file(file, file.relative_to(path).as_posix())
-            if paper.checkpoint or not _is_copy(file)
+            # A picture may be of anything, but a document that cannot be read may be a forgery.
+            if paper.checkpoint or file.suffix.lower() not in _PICTURE_SUFFIXES
         ]
         papers += found
         if not found:

@@ -139,6 +139,11 @@ class PaperCheck:
         return self.differs or self.is_contradicted or self.is_unmatched
 
     @property
+    def needs_reading(self) -> bool:
+        """Whether the paper may state a result that the log's end does not, in a blank or because the result has changed."""
+        return bool(self.changes or self.overtaken or any(one.statements for one in self.blanks))
+
+    @property
     def needs_text_caveat(self) -> bool:
         """Whether the checkpoint agrees, and the text gives a finding. Filled blanks give none, except in an attachment."""
         if self.state != "continued" or self.is_text_confirmed:

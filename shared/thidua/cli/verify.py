@@ -229,7 +229,8 @@ def _fails_on_warnings(found: Verified) -> bool:
     # Scripts rely on the code 4 that --strict has always given for a repair without a difference.
     is_repaired = any(one.kind == "repair-no-difference" for one in found.caveats)
     is_intact = found.log_verdict is Verdict.HOLDS
-    return bool(found.caveats) and (found.holds or (is_intact and is_repaired))
+    has_warnings = bool(found.caveats) or any(paper.needs_reading for paper in found.papers)
+    return has_warnings and (found.holds or (is_intact and is_repaired))
 
 
 def report(found: Verified) -> str:
