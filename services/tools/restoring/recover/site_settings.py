@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final, Self
 from dotenv import dotenv_values
 
 from thidua.errors import RejectError
+from thidua.given_files import read_file
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
@@ -16,7 +17,6 @@ if TYPE_CHECKING:
 
     from services.tools.restoring.recover.sites import Site
 
-_MOST_BYTES: Final = 1 << 20
 _CLOSING_COMMENT: Final = "# " + both(
     "Sau khi khôi phục: xóa dòng sau để mở trang.",
     "After the recovery: delete the next line to open the site.",
@@ -41,12 +41,8 @@ class SiteSettings:
 
     @classmethod
     def read(cls, path: Path) -> Self:
-        if path.stat().st_size > _MOST_BYTES:
-            raise SettingsFileError(
-                path, both("quá lớn, không phải tệp thiết lập", "is too large for a settings file")
-            )
         try:
-            return cls(str(path), path.read_text(encoding="utf-8-sig"))
+            return cls(str(path), read_file(path).decode("utf-8-sig").replace("\r\n", "\n"))
         except UnicodeDecodeError:
             fault = both("phải lưu dạng UTF-8", "must be saved as UTF-8")
             raise SettingsFileError(path, fault) from None
