@@ -114,11 +114,21 @@ def replace_keys(
         elif earlier := describe_last_replacement(system.home):
             echo(earlier)
             if (folder / ENCRYPTED_KEYS).exists():
-                with steps.verified(system) as replacement:
-                    echo(join("\n", describe_result(system, replacement.log)))
-                raise UnusableFolderError(folder)
+                _repeat_result(system)
+                return
         with system.locked():
             _replace(system, folder, place, root_key, yes=yes)
+
+
+def _repeat_result(system: System) -> None:
+    with steps.verified(system) as replacement:
+        echo(join("\n", describe_result(system, replacement.log)))
+    echo(
+        both(
+            "Lần này không thay khóa nào. Muốn thay lần nữa, hãy nêu một thư mục mới.",
+            "This run has replaced no key. To replace them once more, name a new folder.",
+        )
+    )
 
 
 def _replace(system: System, folder: Path, place: str, root_key: Path | None, *, yes: bool) -> None:

@@ -110,7 +110,7 @@ def test_a_refused_run_changes_nothing(site, original):
     assert secrets(site) == before
 
 
-def test_one_run_shuts_out_the_old_keys_and_a_second_says_when(site, original):
+def test_one_run_shuts_out_the_old_keys_and_a_second_says_when_and_succeeds(site, original):
     printed = succeeded(replace(site, "--root-key", original.copy, typed=(OLD, "y", NEW, NEW)))
 
     for fact in (
@@ -135,7 +135,7 @@ def test_one_run_shuts_out_the_old_keys_and_a_second_says_when(site, original):
     )
     assert joined.returncode != 0
     before = secrets(site)
-    again = replace(site, "--yes").stdout
+    again = succeeded(replace(site, "--yes"))
     assert again.startswith("The keys were replaced on ")
     assert ("WHAT ONLY PEOPLE CAN DO" in again, secrets(site)) == (True, before)
 
