@@ -76,7 +76,7 @@ class SimulatedMachine(Machine):
         return [*await self.tasks_after(minutes=1), *await self.tasks_after(minutes=1)]
 
     async def uncopied(self):
-        return await measure_uncopied(self.scheduler, self.now)
+        return await measure_uncopied(self.scheduler, await self.read_contents(), self.now)
 
     @property
     def backups(self):

@@ -69,6 +69,41 @@ async def test_a_copy_of_entries_that_the_log_has_lost_saves_none_of_their_succe
     assert await entries(machine) == 1
 
 
+async def test_only_a_backup_that_the_log_continues_is_suggested_for_copying(machine):
+    status = BackupStatus(machine.scheduler)
+
+    async def advice():
+        await status.measure(machine.now)
+        return status.report(machine.now).warnings["backup-not-copied"]
+
+    machine.record()
+    await machine.tasks_after()
+    assert "confirm-copy" in await advice()
+    machine.return_to(1)
+    machine.record(2)
+    assert ("confirm-copy" in await advice(), "backups run" in await advice()) == (False, True)
+
+
+@pytest.mark.parametrize("kind", ["missing", "recovered"])
+async def test_lost_evidence_is_sought_in_a_backup_that_has_it(machine, kind):
+    def advice():
+        report = machine.report
+        return (report.problems | report.warnings)[
+            "evidence-missing" if kind == "missing" else "evidence-only-in-backup"
+        ]
+
+    await machine.tasks_after()
+    await machine.back_up_a_change()
+    older, _ = machine.backups.names()
+    sha256 = "ab" * 32
+    log = machine.scheduler.schedule(machine.now).log
+    (machine.folder / "evidence.json").write_text(json.dumps({"log": log, kind: [sha256]}))
+    assert "made before the loss" in advice()
+    (folder := machine.folder / str(older) / "evidence" / "files" / "ab").mkdir(parents=True)
+    (folder / sha256).touch()
+    assert f"from the backup {older}" in advice()
+
+
 async def test_a_commit_point_has_every_entry(machine):
     machine.has_commit_point = True
     assert await entries(machine) == 0

@@ -100,7 +100,7 @@ class EvidenceBackupCopier:
 
     def _download_contents(self, bucket: BucketStore) -> None:
         for use in bucket.usage_records():
-            name = _content_name(use.sha256)
+            name = content_name(use.sha256)
             if name in self._copied or name in self._damaged:
                 continue
             if not self._draft.link_previous(name, use.sha256):
@@ -136,7 +136,7 @@ class EvidenceBackupCopier:
         for name, path in self._list_store_files("uses").items():
             if name not in records:
                 self._draft.copy(path, name)
-        in_bucket = {_content_name(use.sha256) for use in records.values()}
+        in_bucket = {content_name(use.sha256) for use in records.values()}
         for name in self._copied - self._list_store_files("files").keys() - in_bucket:
             self._draft.remove_file(name)
             self._copied.remove(name)
@@ -147,12 +147,12 @@ class EvidenceBackupCopier:
         if self.count is None:
             return
         for sha256 in {file.sha256 for file in stored}:
-            if (name := _content_name(sha256)) not in self._copied:
+            if (name := content_name(sha256)) not in self._copied:
                 is_found = previous is not None and self._copy_previous(previous, sha256)
                 self._notes.append(f"{name}: {FROM_PREVIOUS if is_found else NOT_FOUND}")
 
     def _copy_previous(self, previous: Path, sha256: str) -> bool:
-        name, records = _content_name(sha256), f"{EVIDENCE}/uses/{sha256}"
+        name, records = content_name(sha256), f"{EVIDENCE}/uses/{sha256}"
         if not (previous / name).is_file():
             return False
         if self._draft.copy(previous / name, name) != sha256:
@@ -202,5 +202,5 @@ def evidence_recorded_as_stored(
         yield StoredEvidence(*key, position)
 
 
-def _content_name(sha256: str) -> str:
+def content_name(sha256: str) -> str:
     return f"{CONTENTS}{sha256[:2]}/{sha256}"

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 import structlog
 
+from services.caretaker.backups.evidence_copy import content_name
 from services.caretaker.backups.history import History, LogEnd
 from services.caretaker.backups.manifest import ARCHIVE, read_manifest
 from services.caretaker.backups.marker import EXTRA_SUFFIX, extra_marker_path, is_replayed
@@ -69,6 +70,18 @@ class BackupFolder:
     def read_manifest(self, name: BackupName) -> Manifest:
         return read_manifest(self.path / str(name))
 
+    def read_end(self, marker: BackupMarker) -> LogEnd:
+        """Return the end of a backup's log without its manifest, which may be large or damaged."""
+        root = TileFolder(self.path / marker.folder / ARCHIVE, marker.sealed).root().hex()
+        return LogEnd(marker.position, marker.sealed, root)
+
+    def find_evidence(self, sha256: str) -> BackupName | None:
+        """Return the newest backup that has an evidence file."""
+        names = reversed(self.names())
+        return next(
+            (one for one in names if (self.path / str(one) / content_name(sha256)).is_file()), None
+        )
+
     def delete(self, series: str, names: Iterable[BackupName]) -> None:
         """Delete backups, and the markers of a *series* that describe no backup."""
         for name in sorted(set(names)):
@@ -92,8 +105,7 @@ class BackupFolder:
         if not backup.is_dir() or marker.position > successor.position:
             return
         with suppress(ArchiveFaultError, ArchiveUnreadableError):
-            root = TileFolder(backup / ARCHIVE, marker.sealed).root().hex()
-            if not successor.continues(LogEnd(marker.position, marker.sealed, root)):
+            if not successor.continues(self.read_end(marker)):
                 return
         self.damaged.create()
         backup.rename(self.damaged.path / backup.name)

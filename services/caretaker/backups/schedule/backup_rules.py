@@ -17,7 +17,7 @@ from thidua.clock import LOCAL
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
     from pathlib import Path
 
     from services.caretaker.backups.retention import BackupName
@@ -102,8 +102,14 @@ def assess_backups(
     folder: Path | None = None,
     is_folder_elsewhere: bool = False,
     installation: Installation = DIRECT,
+    abandoned: str | None = None,
+    find_evidence: Callable[[str], BackupName | None] = lambda _: None,
 ) -> BackupReport:
-    """Return the report on the tasks in *schedule*, which has none if the backups to *folder* are off."""
+    """
+    Return the report on the tasks in *schedule*, which has none if the backups to *folder* are off.
+
+    *abandoned* names a backup that the log does not continue. *find_evidence* returns a backup that has the file with a hash.
+    """
     problems: dict[str, str] = {}
     warnings: dict[str, str] = {}
     if latest is not None and latest.proof == "fails":
@@ -128,27 +134,29 @@ def assess_backups(
             )
     if schedule.tasks and gaps is not None:
         if gaps.missing:
-            problems["evidence-missing"] = (
+            problems["evidence-missing"] = concat(
                 both(
                     "tệp kiểm chứng bị mất hoặc hỏng, bản sao lưu mới nhất không có",
                     "evidence is lost or damaged, and the latest backup lacks it",
-                )
-                + f": {_list_files(gaps.missing)}"
+                ),
+                _advise_on_evidence(gaps.missing, find_evidence),
             )
         if gaps.recovered:
-            warnings["evidence-only-in-backup"] = (
-                both(
-                    "tệp kiểm chứng bị mất hoặc hỏng, hãy chép lại từ bản sao lưu mới nhất",
-                    "evidence is lost or damaged; copy it back from the latest backup",
-                )
-                + f": {_list_files(gaps.recovered)}"
+            warnings["evidence-only-in-backup"] = concat(
+                both("tệp kiểm chứng bị mất hoặc hỏng", "evidence is lost or damaged"),
+                _advise_on_evidence(gaps.recovered, find_evidence),
             )
     if not schedule.tasks:
         warnings["backups-off"] = both(
             "sao lưu tự động đang tắt", "scheduled backups are turned off"
         )
     sound = None
-    if folder is not None and latest is not None and latest.proof != "fails":
+    if (
+        folder is not None
+        and latest is not None
+        and latest.proof != "fails"
+        and latest.folder != abandoned
+    ):
         sound = folder / latest.folder
     warning = None
     if not (is_folder_elsewhere and schedule.tasks):
@@ -200,6 +208,21 @@ def warn_of_retention(
             f": {deletion_failure}",
         )
     return warnings
+
+
+def _advise_on_evidence(
+    hashes: tuple[str, ...], find_evidence: Callable[[str], BackupName | None]
+) -> str:
+    source = find_evidence(hashes[0])
+    advice = both(
+        "hãy chép lại từ một bản sao lưu lập trước khi mất tệp",
+        "copy it back from a backup made before the loss",
+    )
+    if source is not None:
+        advice = both(
+            f"hãy chép lại từ bản sao lưu {source}", f"copy it back from the backup {source}"
+        )
+    return concat("; ", advice, f": {_list_files(hashes)}")
 
 
 def _list_files(hashes: tuple[str, ...]) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from contextlib import suppress
 from datetime import timedelta
 from functools import partial
 from pathlib import Path
@@ -47,6 +48,13 @@ if TYPE_CHECKING:
 
 LONGEST_ONLY_HERE: Final = timedelta(hours=1)
 """How long an entry may wait for an extra backup that should leave the machine."""
+_UNREADABLE: Final = (
+    WrongFolderError,
+    FolderSilentError,
+    OSError,
+    ArchiveFaultError,
+    ArchiveUnreadableError,
+)
 T = TypeVar("T")
 
 
@@ -57,10 +65,16 @@ class BackupStatus:
         self.scheduler = scheduler
         self.uncopied: Uncopied | None = None
         self._all_copied_at: datetime | None = None
+        self._abandoned: str | None = None
 
     async def measure(self, now: datetime) -> None:
         """Measure what needs the stores, which :meth:`report` cannot wait for."""
-        self.uncopied = await measure_uncopied(self.scheduler, now)
+        live = await self.scheduler.live_log.read_contents()
+        self.uncopied = await measure_uncopied(self.scheduler, live, now)
+        if live is not None:
+            with suppress(*_UNREADABLE):
+                find = partial(_find_abandoned, self.scheduler, live, now)
+                self._abandoned = await asyncio.to_thread(read_folder, self.scheduler, find)
         if self.uncopied is not None and self.uncopied.since is None:
             self._all_copied_at = now
 
@@ -72,19 +86,25 @@ class BackupStatus:
             # A sandbox's entries can have arrival times long before they were written.
             if self._all_copied_at is not None and self._all_copied_at <= now:
                 waiting_since = max(waiting_since, self._all_copied_at)
-        return report_backups(self.scheduler, now, waiting_since)
+        return report_backups(self.scheduler, now, waiting_since, self._abandoned)
 
 
 def report_backups(
-    scheduler: BackupScheduler, now: datetime, waiting_since: datetime | None = None
+    scheduler: BackupScheduler,
+    now: datetime,
+    waiting_since: datetime | None = None,
+    abandoned: str | None = None,
 ) -> BackupReport:
     """
     Return the state of the backups. The report is empty until the log has been initialised.
 
-    *waiting_since* is the time of the first entry that exists only on this machine.
+    *waiting_since* is the time of the first entry that exists only on this machine. *abandoned* names the latest
+    backup if the log does not continue it.
     """
     try:
-        return read_folder(scheduler, partial(_read_report, scheduler, now, waiting_since))
+        return read_folder(
+            scheduler, partial(_read_report, scheduler, now, waiting_since, abandoned)
+        )
     except (WrongFolderError, FolderSilentError) as error:
         return BackupReport(problems={STATE_UNKNOWN: message_of(error)})
     except OSError as error:
@@ -100,7 +120,7 @@ def read_folder(scheduler: BackupScheduler, read: Callable[[], T]) -> T:
 
 
 def _read_report(
-    scheduler: BackupScheduler, now: datetime, waiting_since: datetime | None
+    scheduler: BackupScheduler, now: datetime, waiting_since: datetime | None, abandoned: str | None
 ) -> BackupReport:
     if (schedule := scheduler.schedule(now)) is None:
         return BackupReport()
@@ -122,6 +142,8 @@ def _read_report(
         folder=folder,
         is_folder_elsewhere=is_folder_elsewhere,
         installation=installation,
+        abandoned=abandoned,
+        find_evidence=lambda sha256: BackupFolder(folder).find_evidence(sha256) if folder else None,
     )
     problems = dict(report.problems)
     if "backup-damaged" not in problems and (
@@ -222,20 +244,29 @@ def _read_extra_backups(scheduler: BackupScheduler, schedule: Schedule) -> Extra
     )
 
 
-async def measure_uncopied(scheduler: BackupScheduler, now: datetime) -> Uncopied | None:
+def _find_abandoned(scheduler: BackupScheduler, live: LiveContents, now: datetime) -> str | None:
+    """Return the name of the latest backup unless the log is proven to continue it, as after a restore of an older one."""
+    if (schedule := scheduler.schedule(now)) is None or (
+        latest := scheduler.read_latest(schedule)
+    ) is None:
+        return None
+    folder = BackupFolder(scheduler.settings.require_backup_dir())
+    with suppress(ArchiveFaultError, ArchiveUnreadableError):
+        if live.history.continues(folder.read_end(latest)):
+            return None
+    return latest.folder
+
+
+async def measure_uncopied(
+    scheduler: BackupScheduler, live: LiveContents | None, now: datetime
+) -> Uncopied | None:
     """Return the entries that exist only on this machine at this moment, or ``None`` if that cannot be known."""
-    if (live := await scheduler.live_log.read_contents()) is None:
+    if live is None:
         return None
     try:
         read = partial(_read_copied_position, scheduler, live, now)
         copied = await asyncio.to_thread(read_folder, scheduler, read)
-    except (
-        WrongFolderError,
-        FolderSilentError,
-        OSError,
-        ArchiveFaultError,
-        ArchiveUnreadableError,
-    ):
+    except _UNREADABLE:
         return None
     if copied is None:
         return None

@@ -37,8 +37,8 @@ def find_warnings(stores: Stores) -> Iterator[str]:
     back_up = stores.installation.command(Suggestion.RUN_BACKUPS)
     kinds = {
         both(
-            "tệp kiểm chứng hỏng hoặc thiếu, hãy chép lại từ bản sao lưu",
-            "damaged or missing evidence, copy it back from a backup",
+            "tệp kiểm chứng hỏng hoặc thiếu, hãy chép lại từ một bản sao lưu lập trước khi mất tệp",
+            "damaged or missing evidence, copy it back from a backup made before the loss",
         ): _damaged_evidence,
         both("bản sao lưu hỏng, hãy sao lưu lại", "a damaged backup, make another")
         + f" ({back_up})": _damaged_backups,
