@@ -94,6 +94,12 @@ def test_users_and_roles_are_given_at_every_start_though_no_secret_was_made(
     assert at < next(n for n, line in enumerate(lines) if "--remove-orphans" in line)
 
 
+def test_no_service_starts_on_a_log_that_is_behind_its_read_models(tmp_path: Path) -> None:
+    done, lines = up(tmp_path, refused="operator -m services check-log")
+    assert done.returncode == 1
+    assert not [line for line in lines if "--remove-orphans" in line]
+
+
 def test_a_redis_that_knows_another_operator_reads_its_users_anew(tmp_path: Path) -> None:
     done, lines = up(tmp_path, refused="acl load")
     assert done.returncode == 0, done.stderr

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import os
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -16,6 +17,8 @@ from services.common.installation.exits import exit_on_error
 from services.tools.keys.files.root_key import RootKey
 from services.tools.log_access import print_result, run_with_log
 from services.tools.options import HOME, Archive, Home, PolicyFile, RedisUrl
+from services.tools.restoring.repair.lost_entries import delete_read_models_beyond
+from services.tools.restoring.repair.stores import Stores
 from services.tools.restoring.steps.clear_alarm import clear_archive_alarm
 from services.tools.restoring.steps.refilling import restore_archived_log
 from thidua.cli.help import command_help
@@ -53,7 +56,16 @@ def restore_log(
     The whole archive is verified first. With a commit point, the later entries are read from there, and
     nothing is lost. The log opens for writing once reporting has compared it with the archive.
     """
-    restore_archived_log(archive, reason, redis_url, home, policy=policy, root_key=root_key)
+    stores = Stores.from_environment(os.environ)  # noqa: TID251 - this is the composition root
+
+    def give_up_after(position: int) -> None:
+        # The installation's read models do not follow another Redis.
+        if redis_url is None or (stores.redis_url_file.exists() and redis_url == stores.redis_url):
+            delete_read_models_beyond(stores, position)
+
+    restore_archived_log(
+        archive, reason, redis_url, home, give_up_after, policy=policy, root_key=root_key
+    )
 
 
 @command_help(

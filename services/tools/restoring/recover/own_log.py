@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from services.caretaker.backups.verified_log import verify_for_restore
@@ -111,11 +112,9 @@ def refill(
     stores: Stores, log: LogToRestore, reason: str, root_key: Path | None
 ) -> tuple[bool, bool]:
     """Write the archived entries that Redis lacks. Return whether entries may be lost, and whether the log says so."""
-    sealed = log.archived_entry_count
     key = None if root_key is None else log.load_root_key(root_key)
-    # First, because afterwards nothing would show that they are ahead.
-    delete_read_models_beyond(stores, sealed)
+    give_up_after = partial(delete_read_models_beyond, stores)
     result, has_commit_point = refill_redis(
-        log, stores.archive.folder, reason, key, stores.home, stores.redis_url
+        log, stores.archive.folder, reason, key, stores.home, stores.redis_url, give_up_after
     )
     return not has_commit_point, result["announced"]

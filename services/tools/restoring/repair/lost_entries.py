@@ -42,24 +42,30 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
     followed = stores.ask_redis(lambda log: log.client.hget(log.names.followed, "archive"))
     # One of several hosts may join with an empty archive.
     if not stores.archive.position and int(followed or 0) and not stores.has_several_hosts:
-        repair_archive = partial(restore_lost_archive, stores)
-        yield Damage(stores.archive.public, repair_archive, SIGNATURES_LOSS, is_lost=True)
+        yield lost_archive(stores)
     # Redis is read last, because the log may be growing.
     sealed = stores.archive.position
-    projected = _projected_position(stores)
+    projected = projected_position(stores)
     tail = stores.ask_redis(lambda log: log.tail())
     known = max(sealed, projected)
     # With a commit point, the deciding services refill Redis themselves.
-    if not sealed or tail >= known or stores.ask_redis(lambda log: log.has_commit_point()):
+    if (
+        not (sealed or tail)
+        or tail >= known
+        or stores.ask_redis(lambda log: log.has_commit_point())
+    ):
         return
 
     def repair() -> None:
+        give_up_after = partial(delete_read_models_beyond, stores)
         if tail < sealed:
-            restore_archived_log(stores.archive.folder, reason, stores.redis_url, stores.home)
+            restore_archived_log(
+                stores.archive.folder, reason, stores.redis_url, stores.home, give_up_after
+            )
         else:
             marker: Any = Restore(tail, reason).marker()
             stores.ask_redis(lambda log: log.client.hset(log.names.meta, mapping=marker))
-        delete_read_models_beyond(stores, max(tail, sealed))
+            give_up_after(tail)
 
     fault = both(
         f"Redis chỉ còn {tail} trong {known} mục, đã niêm phong {sealed}; cần khôi phục",
@@ -69,6 +75,11 @@ def check_log_length(stores: Stores, reason: str = REASON) -> Iterator[Damage]:
     commands = [*folder.glob("*.incr.aof"), *folder.parent.glob("*.aof")]
     path = max(commands, default=folder) if tail else folder
     yield Damage(path, repair, REDIS_LOSS, fault, is_lost=not tail)
+
+
+def lost_archive(stores: Stores) -> Damage:
+    repair = partial(restore_lost_archive, stores)
+    return Damage(stores.archive.public, repair, SIGNATURES_LOSS, is_lost=True)
 
 
 def restore_lost_archive(stores: Stores) -> None:
@@ -91,7 +102,8 @@ def _open_read_models(stores: Stores) -> Engine | None:
     return None
 
 
-def _projected_position(stores: Stores) -> int:
+def projected_position(stores: Stores) -> int:
+    """Return how far the read models have followed the log, or 0 if they cannot be read."""
     engine = _open_read_models(stores)
     if engine is None:
         return 0
@@ -109,7 +121,7 @@ def _projected_position(stores: Stores) -> int:
 
 def delete_read_models_beyond(stores: Stores, position: int) -> None:
     """Delete the read models if they have followed the log beyond *position*."""
-    if _projected_position(stores) <= position:
+    if projected_position(stores) <= position:
         return
     set_database_aside(stores, stores.root / READ_MODELS)
     if (engine := _open_read_models(stores)) is not None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import sys
 from collections import deque
+from collections.abc import Callable
 from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
@@ -38,15 +39,22 @@ def refill_redis(
     root_key: SigningKey | None,
     home: Path,
     redis_url: str | None,
+    give_up_after: Callable[[int], None],
 ) -> tuple[dict[str, Any], bool]:
-    """Write the entries that Redis lacks. Return the result, and whether the log's commit point supplied its end."""
+    """
+    Write the entries that Redis lacks. Return the result, and whether the log's commit point supplied its end.
+
+    If entries may be lost, *give_up_after* gets the last position that is kept, to delete what was derived from later ones.
+    """
     result: dict[str, Any] = {
         "origin": restoration.origin,
         "sealed": restoration.archived_entry_count,
     }
     with configured_commit_point(restoration.origin) as commit_point:
         if commit_point is None:
-            result |= _restore_from_archive(restoration, reason, root_key, home, redis_url)
+            result |= _restore_from_archive(
+                restoration, reason, root_key, home, redis_url, give_up_after
+            )
         else:
             result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
     return result, commit_point is not None
@@ -58,6 +66,7 @@ def _restore_from_archive(
     key: SigningKey | None,
     home: Path,
     redis_url: str | None,
+    give_up_after: Callable[[int], None],
 ) -> dict[str, Any]:
     restoration.add_missing_derived_events(home / "keys")
     now_ms = WallClock().now_ms()
@@ -67,6 +76,8 @@ def _restore_from_archive(
         found = await inspect_redis(log, restoration)
         written = 0
         if found.ends < restoration.archived_entry_count:
+            # First, because other entries then fill the lost positions.
+            give_up_after(restoration.archived_entry_count)
             written = await restore(log, restoration, found, now_ms)
         return {
             "found": found.ends,
@@ -105,6 +116,7 @@ def restore_archived_log(
     reason: str,
     redis_url: str | None,
     home: Path,
+    give_up_after: Callable[[int], None],
     *,
     policy: Path | None = None,
     root_key: Path | None = None,
@@ -115,7 +127,9 @@ def restore_archived_log(
         restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
         with open_root_key(home, root_key) as path:
             key = restoration.load_root_key(path)
-        result, has_commit_point = refill_redis(restoration, archive, reason, key, home, redis_url)
+        result, has_commit_point = refill_redis(
+            restoration, archive, reason, key, home, redis_url, give_up_after
+        )
     print_result(
         result,
         both(
