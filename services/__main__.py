@@ -226,6 +226,18 @@ def check_log() -> None:
         repair_or_stop(stores, [check_log_length], typer.echo)
 
 
+@app.command(hidden=True)
+def diagnose() -> None:
+    """Print the loss at which a start would stop, if any. ``deploy/admin`` runs this after a status that fails."""
+    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - not needed to run a service
+    from services.tools.restoring.repair.diagnosis import describe_loss  # noqa: PLC0415 - as above
+    from services.tools.restoring.repair.stores import Stores  # noqa: PLC0415 - as above
+
+    with exit_on_error():
+        if loss := describe_loss(Stores.from_environment(os.environ), may_ask_redis=True):
+            echo(loss, err=True)
+
+
 def _run_all_processes() -> int:
     """Run all processes until one exits or a signal arrives, then stop the others."""
     door, page = (f"http://127.0.0.1:{PORTS[name]}" for name in ("door", "ballots"))

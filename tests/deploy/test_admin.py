@@ -128,6 +128,18 @@ def test_only_what_the_command_needs_is_built_and_started(tmp_path, command, sto
     assert [call[0] for call in calls] == verbs.split()
 
 
+@pytest.mark.parametrize("command", ["status", "backups list"])
+def test_a_command_that_lacks_the_secrets_names_recover(tmp_path, command):
+    result, calls = admin(tmp_path, *command.split(), FAILING="/deploy/check-keys", CODE="1")
+    assert (result.returncode, calls) == (1, [])
+    assert "deploy/admin recover FOLDER" in result.stderr
+
+
+def test_a_status_that_fails_is_followed_by_the_diagnosis_of_a_start(tmp_path):
+    result, calls = admin(tmp_path, "status", FAILING="status --inside", CODE="1")
+    assert (result.returncode, calls[-1][-1]) == (1, "diagnose")
+
+
 def test_an_upgrade_does_not_run_in_the_old_image_if_the_build_fails(tmp_path):
     result, calls = admin(tmp_path, "upgrade", "one", FAILING="build --quiet", CODE="1")
     assert (result.returncode, calls) == (1, [["build", "--quiet", "init"]])

@@ -65,7 +65,8 @@ class Findings:
     The state of a machine. Its archive has ``sealed`` entries with the Merkle ``root``.
 
     ``redis`` is ``None`` if it may have entries but cannot be asked yet. ``unfinished`` is the position at which an
-    interrupted restore was to end, and ``mark`` what an interrupted recovery had done.
+    interrupted restore was to end, and ``mark`` what an interrupted recovery had done. The read models, if they
+    could be asked, have followed the log to ``projected``.
     """
 
     sealed: int = 0
@@ -75,6 +76,7 @@ class Findings:
     settings: bytes | None = None
     unfinished: int | None = None
     mark: Outcome | None = None
+    projected: int = 0
 
     @property
     def has_record(self) -> bool:
@@ -145,7 +147,7 @@ def read_files(site: Site) -> Findings:
     return Findings(
         sealed=sealed,
         root=root,
-        redis=None if site.may_have_redis_data else RedisPart(),
+        redis=None if site.stores.may_have_redis_data else RedisPart(),
         missing_keys=tuple(name for name in _KEY_FILES if not (stores.home / name).exists()),
         settings=site.settings_file.read_bytes() if site.settings_file.is_file() else None,
         unfinished=unfinished,
@@ -169,7 +171,7 @@ def read_redis(site: Site, sealed: int) -> RedisPart:
         tail = await log.tail()
         origin = (await log.meta()).get("origin")
         return RedisPart(
-            tail, origin, root_spki, leaves, bool(tail) and not site.may_have_redis_data
+            tail, origin, root_spki, leaves, bool(tail) and not site.stores.may_have_redis_data
         )
 
     part: RedisPart = site.stores.ask_redis(read)

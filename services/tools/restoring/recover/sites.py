@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
 from services.common.installation.home_folder import RECORD
 from services.common.installation.private_files import write_private_file
-from services.common.installation.store_address import is_bundled
 from services.reporting.engine.database import sqlite_url
 from services.tools.restoring.recover.site_settings import SettingsFileError, SiteSettings
 from services.tools.restoring.repair.redis_files import check_redis_files
@@ -83,10 +82,6 @@ class Site(Protocol):
     def is_started(self) -> bool:
         """Whether the recovery starts the system."""
 
-    @property
-    def may_have_redis_data(self) -> bool:
-        """Whether Redis has files here, or runs elsewhere."""
-
     def backup_folders(self, settings: SiteSettings) -> BackupFolders: ...
 
     def check(self, settings: SiteSettings) -> None:
@@ -148,10 +143,6 @@ class ServedSite:
     def start(self) -> str:
         return f"thidua serve --data {shlex.quote(str(self.folder.path))}"
 
-    @property
-    def may_have_redis_data(self) -> bool:
-        return _has_redis_files(self.folder.redis_dir)
-
     def backup_folders(self, settings: SiteSettings) -> BackupFolders:
         folders = backup_folders(self.folder, settings.values)
         scheduled = Path(folders["THIDUA_BACKUP_DIR"])
@@ -169,7 +160,7 @@ class ServedSite:
 
     @contextmanager
     def asking_redis(self) -> Iterator[bool]:
-        if not self.may_have_redis_data:
+        if not self.stores.may_have_redis_data:
             yield False
             return
         with self.locked(), self._redis():
@@ -217,12 +208,6 @@ class ComposeSite:
     @property
     def settings_file(self) -> Path:
         return self.exchange / "installed.env"
-
-    @property
-    def may_have_redis_data(self) -> bool:
-        url_file = self.stores.redis_url_file
-        is_external = url_file.exists() and not is_bundled(self.stores.redis_url)
-        return is_external or _has_redis_files(Path("/redis"))
 
     @property
     def _host(self) -> ComposeHost:
@@ -294,10 +279,6 @@ class ComposeSite:
             self._host.send("start-system", "")
         if text is not None:
             self._host.send("next-steps", localised(text) + "\n")
-
-
-def _has_redis_files(folder: Path) -> bool:
-    return any(folder.glob("appendonlydir/*")) or any(folder.glob("*.aof"))
 
 
 def trust_certificates(keys: KeysCopy) -> None:

@@ -18,6 +18,7 @@ from services.common.installation.partition import configured_names
 from services.common.installation.private_files import PRIVATE
 from services.common.installation.reaching import FolderSilentError, reach
 from services.common.installation.redis_connection import run_with_redis
+from services.common.installation.store_address import is_bundled
 from services.common.installation.suggestions import Installation
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from thidua.atomic_files import replacing, sync_folders, write_whole
@@ -72,6 +73,15 @@ class Stores:
     @property
     def has_several_hosts(self) -> bool:
         return is_sentinel_url(self.redis_url)
+
+    @property
+    def may_have_redis_data(self) -> bool:
+        """Whether Redis has files here, or runs elsewhere."""
+        has_url = self.installation.is_compose and self.redis_url_file.exists()
+        if has_url and not is_bundled(self.redis_url):
+            return True
+        folder = self.root / "redis"
+        return any(folder.glob("appendonlydir/*")) or any(folder.glob("*.aof"))
 
     @property
     def home(self) -> Path:

@@ -29,6 +29,7 @@ from services.tools.installing.setup.form import ask_in_browser
 from services.tools.installing.setup.identity import AUTHORITY, FOUNDED_AT, NAME, ORIGIN
 from services.tools.installing.setup.invitations import setup_link_lines
 from services.tools.options import DEFAULT_DATA, Data
+from services.tools.restoring.repair.diagnosis import describe_loss
 from services.tools.restoring.repair.lost_entries import check_log_length
 from services.tools.restoring.repair.redis_files import check_redis_files
 from services.tools.restoring.repair.start import check_files, repair_or_stop
@@ -320,12 +321,8 @@ def _run_operator_command(
                 raise
             addresses = json.loads(folder.addresses_file.read_bytes())
         else:
-            if command == ["status"] and chosen_language():
-                echo(
-                    both("KHÔNG CHẠY; khởi động bằng", "NOT RUNNING; start it with")
-                    + f": thidua serve --data {shlex.quote(str(folder.path))}"
-                )
-                raise typer.Exit(1)
+            if command == ["status"]:
+                _explain_stop(folder)
             _prepare_for_redis(folder, command)
             _print_status(
                 "thidua serve "
@@ -333,6 +330,20 @@ def _run_operator_command(
             )
             addresses = _process_urls(stack.enter_context(deployment(folder, _print_status)))
         raise typer.Exit(_run_thidua_command(command, operator_environment(folder, addresses)))
+
+
+def _explain_stop(folder: DataFolder) -> None:
+    """End the status of a stopped system with the command to run, unless it is to report in full."""
+    stores = Stores.from_environment(repair_environment(folder))
+    if loss := describe_loss(stores, may_ask_redis=False):
+        echo(concat(both("KHÔNG CHẠY", "NOT RUNNING"), "\n", loss))
+        raise typer.Exit(1)
+    if chosen_language():
+        echo(
+            both("KHÔNG CHẠY; khởi động bằng", "NOT RUNNING; start it with")
+            + f": thidua serve --data {shlex.quote(str(folder.path))}"
+        )
+        raise typer.Exit(1)
 
 
 def _is_repair(command: list[str]) -> bool:
