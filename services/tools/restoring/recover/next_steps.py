@@ -51,6 +51,7 @@ class Surroundings:
     ``unconfirmed_keys`` a copy of the keys that the status will ask about.
     """
 
+    has_root_key: bool
     has_vault: bool
     keeps_backups_elsewhere: bool
     unconfirmed_folder: str | None
@@ -144,6 +145,11 @@ def _describe_opening(site: Site, settings: SiteSettings) -> str:
 
 
 def _afterwards(site: Site, outcome: Outcome, surroundings: Surroundings) -> Iterator[str]:
+    if not surroundings.has_root_key:
+        yield both(
+            "Máy này không có khóa gốc: hãy giữ bản sao khóa có khóa gốc, và nêu bản sao đó bằng --root-key khi lệnh cần.",
+            "This machine has no root key: keep the copy of the keys that has it, and name it with --root-key when a command needs it.",
+        )
     if outcome.is_new_machine and not surroundings.has_vault:
         yield both(
             "Kho dữ liệu cá nhân chưa được khôi phục. Nếu có bản sao lưu của kho, xem mục Khôi phục kho dữ liệu cá nhân.",

@@ -15,6 +15,7 @@ from services.caretaker.backups.schedule.off_machine import (
 )
 from services.common.installation.key_digests import key_digests
 from services.common.installation.reaching import FolderSilentError, reach
+from services.tools.keys.files.root_key import ROOT_KEY_FILE
 from services.tools.restoring.recover.next_steps import Surroundings
 
 if TYPE_CHECKING:
@@ -56,6 +57,7 @@ def survey(site: Site, settings: SiteSettings, keys: KeysCopy, copy: Path | None
         keys.read_secret("backup_bucket_url") or "THIDUA_BACKUP_BUCKET_URL" in settings.values
     )
     return Surroundings(
+        has_root_key=(stores.home / "keys" / ROOT_KEY_FILE).exists(),
         has_vault=stores.vault.exists(),
         keeps_backups_elsewhere=bool(has_bucket) or is_confirmed(stores.home),
         unconfirmed_folder=None if is_confirmed(stores.home) else outside,
