@@ -96,7 +96,7 @@ class Choice:
     A verified backup in ``folder``, and what was passed over.
 
     ``leaves`` are the hashes of its entries. ``damaged`` lists the backups that cannot be used, and are not proven to
-    be a beginning of this one. ``superseded`` has the longest backup of each history that an earlier restore gave
+    be a beginning of this one. ``history`` is the one that it belongs to. ``superseded`` has the longest backup of each history that an earlier restore gave
     up, and ``unreadable`` the folders that could not be searched.
     """
 
@@ -109,6 +109,7 @@ class Choice:
     superseded: tuple[Backup, ...]
     unreadable: tuple[str, ...]
     leaves: Sequence[bytes]
+    history: History
 
 
 def describe_backup(backup: Backup) -> str:
@@ -137,7 +138,7 @@ def choose_backup(
 ) -> Choice:
     """Return the backup to restore from *source*, which the operator knows as *place*."""
     note(both("Đang đọc các bản sao lưu…", "Reading the backups…"))
-    backups, unreadable = _read_backups(source, keys)
+    backups, unreadable = read_backups(source, keys)
     if not backups and not unreadable:
         for name in source.unreadable:
             note(describe_unreadable(name))
@@ -174,11 +175,12 @@ def choose_backup(
             superseded,
             tuple(source.unreadable),
             leaves,
+            history,
         )
     raise NoIntactBackupError(damaged)
 
 
-def _read_backups(source: Source, keys: KeysCopy) -> tuple[list[Backup], list[Damaged]]:
+def read_backups(source: Source, keys: KeysCopy) -> tuple[list[Backup], list[Damaged]]:
     """Return the backups of the log of *keys*, and those whose manifest cannot be read."""
     backups = []
     unreadable = []

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import os
 import shlex
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
+from sqlalchemy.exc import SQLAlchemyError
 
 from services.caretaker.backups.manifest import SETTINGS_COPY
 from services.common.installation.exits import exit_on_error
@@ -33,6 +34,7 @@ from services.tools.restoring.recover.sites import (
     stop_rehearsal,
     trust_certificates,
 )
+from services.tools.restoring.repair.lost_entries import projected_position
 from services.tools.restoring.steps.restore_log import validate_reason
 from services.tools.running.serve.children import interrupt_on_signals
 from services.tools.running.serve.data_folder import DataFolder
@@ -40,7 +42,7 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised
 from thidua.cli.verify import EXIT_FAILS
 from thidua.clock import WallClock
-from thidua.errors import RejectError
+from thidua.errors import RejectError, ThiduaError
 from thidua.language import both, concat
 from thidua.temporary import temporary_folder
 from thidua.tlog.faults import ArchiveFaultError
@@ -254,7 +256,10 @@ def _look_at(site: Site) -> Findings:
     findings = read_files(site)
     with site.asking_redis() as answers:
         if answers:
-            return replace(findings, redis=read_redis(site, findings.sealed))
+            findings = replace(findings, redis=read_redis(site, findings.sealed))
+    # The read models only add to the plan, so a damaged address of their database must not stop it.
+    with suppress(ThiduaError, SQLAlchemyError, ValueError):
+        findings = replace(findings, projected=projected_position(site.stores))
     return findings
 
 
@@ -332,7 +337,7 @@ def _agree_on(
         _leave_as_it_is(site)
         return False
     _show(plan, consent, is_rehearsal=False)
-    if plan.choice and plan.loss and not consent.loss:
+    if plan.choice and plan.choice.damaged and plan.loss and not consent.loss:
         raise LossNotAcceptedError(plan.choice.backup.name)
     question = both("Khôi phục theo kế hoạch này?", "Recover by this plan?")
     prompt = localised(concat(question, " (y: ", both("có", "yes"), ")"))

@@ -119,7 +119,7 @@ def read_histories(
     for backup in sorted(backups, key=preference, reverse=True):
         unsealed: Sequence[bytes] = ()
         try:
-            unsealed = _read_unsealed(source, backup)
+            unsealed = read_unsealed(source, backup)
             continuing = [one for one in histories if begins_with(one.leaves, backup.end, unsealed)]
             if not continuing:
                 continuing = [History(_copy_archive(source, backup, scratch), unsealed)]
@@ -140,7 +140,7 @@ def current_history(histories: Sequence[History]) -> History | None:
     return None
 
 
-def _read_unsealed(source: Source, backup: Backup) -> list[bytes]:
+def read_unsealed(source: Source, backup: Backup) -> list[bytes]:
     file = next((one for one in backup.manifest.files if one.path == REDIS), None)
     if file is None:
         raise InvalidBackupError(MANIFEST, REDIS, both("không có", "is missing"))

@@ -13,7 +13,7 @@ from services.tools.restoring.recover.choice import (
     describe_unreadable,
 )
 from services.tools.restoring.recover.sources import format_moment
-from thidua.language import both, concat, labelled
+from thidua.language import both, concat, join, labelled
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
     from services.tools.restoring.recover.choice import Choice
     from services.tools.restoring.recover.findings import Findings
+    from services.tools.restoring.recover.histories import Damaged
+    from services.tools.restoring.recover.passed_over import PassedOver
     from services.tools.restoring.recover.site_settings import SiteSettings
 
 _WIDTH: Final = 28
@@ -33,13 +35,14 @@ class Plan:
     A recovery of the log ``origin`` on a machine with these ``findings``.
 
     Without a ``choice``, the log is the machine's own, or comes from the ``commit_point`` alone. ``usual_settings``
-    are left out of the description.
+    are left out of the description. ``passed_over`` are the backups beside those that the operator has named.
     """
 
     origin: str
     fingerprint: str
     findings: Findings
     choice: Choice | None
+    passed_over: PassedOver
     commit_point: str | None
     witnesses: tuple[str, ...]
     settings: SiteSettings
@@ -59,18 +62,38 @@ class Plan:
 
     @property
     def loss(self) -> str | None:
-        """The entries that only a damaged backup may have, or ``None`` if none are given up."""
-        if self.choice is None or not self.choice.damaged or self.commit_point or not self.may_lose:
+        """The entries that only another backup or the read models have, or ``None`` if none are known to be given up."""
+        if self.commit_point or not self.may_lose:
             return None
-        first = max(self.choice.backup.position, self.findings.sealed) + 1
-        ends = [one.end.position if one.end else 0 for one in self.choice.damaged]
-        if min(ends) < first:
-            return both(
-                "các mục chỉ có ở bản hỏng, nếu có", "any entries that only a damaged backup has"
+        ends = [one.end.position if one.end else 0 for one in self._damaged]
+        ends += [one.position for one in self.passed_over.further]
+        first = self._last_kept + 1
+        last = max([*ends, self.findings.projected])
+        parts = []
+        if last == first:
+            parts.append(both(f"mục {first}", f"entry {first}"))
+        elif last > first:
+            parts.append(both(f"các mục {first}–{last}", f"entries {first}–{last}"))
+        if any(end < first for end in ends):
+            parts.append(
+                both(
+                    "các mục chỉ có ở những bản trên, nếu có",
+                    "any entries that only the backups above have",
+                )
             )
-        if max(ends) == first:
-            return both(f"mục {first}", f"entry {first}")
-        return both(f"các mục {first}–{max(ends)}", f"entries {first}–{max(ends)}")
+        return join("; ", parts) if parts else None
+
+    @property
+    def _last_kept(self) -> int:
+        if self.choice is not None and self.restores:
+            return self.choice.backup.position
+        return self.findings.sealed
+
+    @property
+    def _damaged(self) -> tuple[Damaged, ...]:
+        own = self.choice.damaged if self.choice else ()
+        names = {one.name for one in own}
+        return (*own, *(one for one in self.passed_over.damaged if one.name not in names))
 
     def describe(self, now: datetime) -> Iterator[str]:
         yield _row("sổ", "log", self.origin)
@@ -80,6 +103,7 @@ class Plan:
             yield from self._describe_choice(self.choice, now)
         if self.choice is not None:
             yield from self._describe_others(self.choice)
+        yield from self._describe_loss()
         if self.commit_point and self.may_lose:
             rest = both("đọc đến mục cuối cùng", "read to its last entry")
             yield _row("điểm chốt", "commit point", f"{self.commit_point}: ", rest)
@@ -194,15 +218,22 @@ class Plan:
                 "passed over, because an earlier restore gave up its history",
             )
             yield concat("  – ", describe_backup(other), "; ", why)
-        for damaged in choice.damaged:
+
+    def _describe_loss(self) -> Iterator[str]:
+        for damaged in self._damaged:
             yield concat("  ! ", describe_damage(damaged))
-        if self.loss:
-            yield concat(
-                "  ! ",
-                both("Làm tiếp sẽ mất", "Going on gives up"),
-                ": ",
-                self.loss,
+        names = {one.name for one in self._damaged}
+        for other in (one for one in self.passed_over.further if one.name not in names):
+            why = both("có mục mà bản đã nêu không có", "has entries that the named backup lacks")
+            yield concat("  ! ", describe_backup(other), "; ", why)
+        if not self.loss:
+            return
+        if (projected := self.findings.projected) > self._last_kept:
+            yield "  ! " + both(
+                f"Các bảng số liệu trên máy này đã theo sổ đến mục {projected}.",
+                f"This machine's read models have followed the log to entry {projected}.",
             )
+        yield concat("  ! ", both("Làm tiếp sẽ mất", "Going on gives up"), ": ", self.loss)
 
 
 def _row(vi: str, en: str, *values: object) -> str:

@@ -22,12 +22,15 @@ from services.tools.restoring.recover.choice import (
     UnclearHistoryError,
     choose_backup,
 )
+from services.tools.restoring.recover.histories import History
+from services.tools.restoring.recover.passed_over import PassedOver, find_passed_over
 from services.tools.restoring.recover.plan import Plan
 from services.tools.restoring.recover.site_settings import SiteSettings, choose_settings
 from services.tools.restoring.recover.sources import (
     BucketSource,
     FolderSource,
     SeveralSources,
+    is_backup,
     private_download_folder,
 )
 from services.tools.restoring.steps.committed_log import configured_commit_point
@@ -129,6 +132,7 @@ def make_plan(request: Request, scratch: Path) -> Plan:
         fingerprint=trust.fingerprint,
         findings=request.findings,
         choice=choice,
+        passed_over=_find_passed_over(request, choice, scratch),
         commit_point=None if commit_point is None else str(commit_point.bucket.address),
         witnesses=tuple(sorted(trust.policy.witnesses)),
         settings=_choose_settings(request, choice),
@@ -137,6 +141,31 @@ def make_plan(request: Request, scratch: Path) -> Plan:
         has_vault=request.has_vault,
         uses_root_key=request.may_use_root_key and has_root_key,
     )
+
+
+def _find_passed_over(request: Request, choice: Choice | None, scratch: Path) -> PassedOver:
+    """Look for what a named backup gives up in the places that were not searched: beside it, and the machine's own."""
+    found = request.findings
+    if request.backup is None or choice is None or request.is_rehearsal:
+        return PassedOver()
+    if found.gives_way_to(choice.leaves):
+        history, position = choice.history, choice.backup.position
+    elif request.own_log is not None and found.lacks_entries_in_redis:
+        history, position = History(request.own_log.files, ()), found.sealed
+    else:
+        return PassedOver()
+    named = Path(request.backup).expanduser().absolute()
+    sources: list[Source] = [FolderSource(named.parent)] if is_backup(named) else []
+    with suppress(FolderSilentError):
+        if (own := request.folders.all) and own != named and reach(own, own.is_dir):
+            sources.append(FolderSource(own))
+    with ExitStack() as stack:
+        if (address := BackupScheduleSettings.from_environment().bucket_address) is not None:
+            bucket = stack.enter_context(closing(BackupBucket(address)))
+            sources.append(BucketSource(bucket, scratch))
+        return find_passed_over(
+            sources, request.keys, history, position, scratch, WallClock().now()
+        )
 
 
 def _choose_settings(request: Request, choice: Choice | None) -> SiteSettings:

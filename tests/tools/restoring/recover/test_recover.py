@@ -216,8 +216,56 @@ def test_a_damaged_newest_backup_gives_up_its_entries_only_with_consent(lost, ne
     stopped = recover(new, new.nas, typed="y\n")
     assert (stopped.returncode, given_up in stopped.stdout, new.data.exists()) == (4, True, False)
 
-    succeeded(recover(new, *shlex.split(stopped.stderr.splitlines()[-1]), "--yes"))
-    assert restored_end(new) == lost.ends[OLDER]
+    named = succeeded(recover(new, *shlex.split(stopped.stderr.splitlines()[-1]), "--yes"))
+    assert (restored_end(new), given_up in named) == (lost.ends[OLDER], True)
+
+
+def test_the_plan_for_a_named_backup_says_what_the_backups_beside_it_have_more(lost, new):
+    def plan(name):
+        return recover(new, new.nas / name, typed="n\n").stdout
+
+    assert "gives up" not in plan(NEWEST)
+    (new.nas / OLDER / "manifest.json").write_text("")
+    shortest = plan(FUTURE)
+    assert f"gives up: entries {lost.ends[FUTURE] + 1}–{lost.ends[NEWEST]}; any" in shortest
+    assert (f"{OLDER}: DAMAGED" in shortest, f"{NEWEST}: to entry" in shortest) == (True, True)
+
+
+def test_a_recovery_says_that_it_leaves_no_root_key_on_the_machine(new):
+    steps = succeeded(recover(new, new.nas, "--yes")).partition("WHAT REMAINS TO DO")[2]
+    assert steps.count("has no root key") == 1
+
+
+def test_read_models_that_are_ahead_are_named_as_a_loss_and_keep_no_restored_log_from_starting(
+    lost, new
+):
+    succeeded(recover(new, new.nas, "--yes"))
+    new.start()
+    record_new_unit(new.url, lost.authority)
+    entry(new.url, position := record_new_unit(new.url, lost.authority))
+    new.kill_all()
+    for folder in ("redis", "archive", "backups"):
+        shutil.rmtree(new.data / folder, ignore_errors=True)
+
+    plan = recover(new, new.nas, typed="n\n").stdout
+    assert f"gives up: entries {lost.ends[NEWEST] + 1}–{position}\n" in plan
+
+    copy = new.nas / NEWEST / "archive"
+    root_key = ("--root-key", new.keys)
+    succeeded(new.admin("log", "restore", copy, "--reason", "Mất ổ đĩa", *root_key))
+    new.start()
+    assert record_new_unit(new.url, lost.authority) == lost.ends[NEWEST] + 2
+
+
+@pytest.mark.parametrize("parts", [("secrets",), ("redis",), ("archive",), ("redis", "archive")])
+def test_the_status_of_a_machine_with_a_loss_names_recover(lost, new, parts):
+    shutil.copytree(lost.folder / "data", new.data)
+    for part in parts:
+        shutil.rmtree(new.data / part)
+
+    status = new.admin("status")
+
+    assert (status.returncode, f"{new.data} recover" in status.stdout) == (1, True)
 
 
 def test_the_bucket_that_the_copy_names_is_used_and_the_site_stays_on_loopback(
