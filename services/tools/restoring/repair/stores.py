@@ -151,8 +151,9 @@ class Stores:
     def set_aside(self, *paths: Path) -> None:
         """Keep a copy of *paths*, and delete them."""
         self.keep(*paths)
-        for path in paths:
-            path.unlink(missing_ok=True)
+        # On a container's read-only root, deleting fails even for a file that does not exist.
+        for path in filter(os.path.lexists, paths):
+            path.unlink()
 
     def replace(self, path: Path, content: bytes) -> None:
         """Keep a copy of *path*, and give it new content."""
