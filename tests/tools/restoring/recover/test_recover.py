@@ -325,7 +325,7 @@ def test_a_rehearsal_changes_nothing_whatever_is_configured(lost, new, bucket_ur
         pytest.param(
             "services.tools.restoring.recover.steps:run_restore", marks=pytest.mark.extended
         ),
-        "services.tools.restoring.restore_command:restore_pending_events",
+        "services.tools.restoring.steps.backup_restore:restore_pending_events",
         pytest.param(
             "services.tools.restoring.recover.steps:restore_vault", marks=pytest.mark.extended
         ),
