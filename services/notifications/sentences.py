@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.reporting.projections.commendations import list_commendations
 from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.log.timeline import recorded_facts
+from services.reporting.projections.officers.leadership import acting_officers
 from services.reporting.projections.registry.organisations import read_cluster_terminology
 from services.reporting.projections.rulebook.rules import (
     find_rulebook,
@@ -17,6 +18,7 @@ from services.reporting.projections.rulebook.rules import (
 )
 from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projections.voting.outdated import find_annulment
+from services.reporting.projections.voting.ties import read_ties_by_ballot
 from services.reporting.projections.year.cycles import has_registered
 from services.reporting.queries.awards.award_queries import read_awards
 from services.reporting.queries.awards.progress_queries import read_award_progress
@@ -169,6 +171,17 @@ def _with_missing_registration(read: ReadSnapshot, entry: TimelineEntry) -> str:
     return entry.vi
 
 
+def _with_needed_conference(read: ReadSnapshot, entry: TimelineEntry) -> str:
+    """Return the sentence of a tie, and say if the officers cannot decide it by themselves."""
+    tie = read_ties_by_ballot(read, entry.subject).get(entry.facts["ballot"])
+    if tie is None or tie.left_to is None:
+        return entry.vi
+    officers = acting_officers(read, entry.subject)
+    if tie.left_to == "lots" or set(officers.units) & set(tie.among):
+        return _followed_by(entry.vi, "Chỉ quyết định được tại hội nghị")
+    return entry.vi
+
+
 def _with_reward_change(read: ReadSnapshot, entry: TimelineEntry) -> str:
     """Return the sentence of a revocation or a downgrade, followed by what becomes of the mailed reward."""
     sentence = entry.vi
@@ -250,6 +263,7 @@ def _points(points: str) -> str:
 
 
 _FULLER_KINDS: Final[dict[type[EventData], Callable[[ReadSnapshot, TimelineEntry], str]]] = {
+    b.TieLeftOpen: _with_needed_conference,
     b.AwardDowngraded: _with_reward_change,
     b.AwardRevoked: _with_reward_change,
     b.BallotEventWithdrawn: _with_annulled_result,

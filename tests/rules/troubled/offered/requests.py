@@ -59,6 +59,7 @@ UNMAILED = {
 """The required tasks that no event's mail asks for, by reason."""
 ANNOUNCED = {"cross-check-recorded": "The plan's mail gives the days on which the team checks."}
 """The requests that are mailed before they can be met, with the reason."""
+_WAITS = re.compile("Chỉ trả lời được sau khi|Chỉ quyết định được tại hội nghị")
 _FORM = re.compile(r"/den-viec/(\w+/\w+/\d+)/([\w-]+)$")
 
 
@@ -89,7 +90,7 @@ class Requests:
 
 def _forms_asked_for(body):
     """Yield the forms that a mail asks for now. It may itself say what one of them waits for."""
-    waiting = {link for item, link in mail_items(body) if "Chỉ trả lời được sau khi" in item}
+    waiting = {link for item, link in mail_items(body) if _WAITS.search(item)}
     for link in re.findall(r"^Đề nghị quý cơ quan .* tại:\n(.*)", body, re.MULTILINE):
         if (form := _FORM.search(link)) and form[2] not in ANNOUNCED and link not in waiting:
             yield form.groups()
