@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Self
 
 from services.common.installation.suggestions import with_commands
 from thidua.clock import from_ms
-from thidua.contracts.units import InvitationAccepted, KeyRegistered, KeyRotated, ReadTokenIssued
+from thidua.contracts.units import InvitationAccepted, KeyRegisteredV2, KeyRotated, ReadTokenIssued
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.language import both
@@ -52,7 +52,7 @@ class RootGrants:
                 continue
             event = recorded_event(entry)
             match event.data:
-                case KeyRegistered(kid=kid) if event.kid in issuers:
+                case KeyRegisteredV2(kid=kid) if event.kid in issuers:
                     granted.add(kid)
                 case InvitationAccepted(kid=kid, invitation=invitation) if invitation in invited:
                     granted.add(kid)
