@@ -6,6 +6,7 @@ from typing import get_args, get_type_hints
 
 import pytest
 
+from tests.support.paths import SOURCE_FOLDERS
 from thidua.deciding.registry import Officer
 
 ROOT = Path(__file__).parent.parent
@@ -62,7 +63,7 @@ def test_a_comparison_is_found(line):
 def test_no_other_file_compares_an_officers_status():
     files = (
         path
-        for folder in ("services", "shared/thidua")
+        for folder in SOURCE_FOLDERS
         for suffix in ("py", "html")
         for path in (ROOT / folder).rglob(f"*.{suffix}")
     )

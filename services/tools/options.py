@@ -9,8 +9,7 @@ import typer
 
 from services.common.installation.suggestions import PLACE_WORDINGS
 from thidua.cli.archive_source import TrustAnchor
-from thidua.cli.terminal import LANGUAGE_HELP
-from thidua.language import Language, both
+from thidua.language import both
 
 Archive = Annotated[
     Path, typer.Argument(help=both("Thư mục kho lưu.", "The archive's folder."), show_default=False)
@@ -60,7 +59,6 @@ def parse_fingerprint_option(text: str | None) -> str | None:
     return None if text is None else TrustAnchor.from_options(None, text).fingerprint
 
 
-LanguageOption = Annotated[Language | None, typer.Option(help=LANGUAGE_HELP)]
 Target = Annotated[
     Path,
     typer.Argument(

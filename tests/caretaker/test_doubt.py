@@ -164,9 +164,9 @@ async def test_an_extra_backup_that_cannot_be_read_is_kept_until_it_expires(mach
     [unreadable] = machine.backups.extra_names()
     (machine.folder / str(unreadable) / MANIFEST).unlink()
     await run_for(machine, 5)
-    assert machine.backups.extra_names() == [unreadable]
+    assert machine.backups.damaged.names() == [unreadable]
     await run_for(machine, 2)
-    assert machine.backups.extra_names() == []
+    assert machine.backups.damaged.names() == machine.backups.extra_names() == []
 
 
 async def test_a_read_error_does_not_start_a_new_series(machine, monkeypatch):

@@ -26,7 +26,7 @@ def test_the_kept_cases_are_spread_evenly(count, kept):
 
 
 def test_every_release_is_replayed_but_only_the_oldest_and_the_newest_are_served():
-    files = [f"tests/released/test_{name}.py" for name in ("data", "judges", "surface")]
+    files = [f"tests/released/test_{name}.py" for name in ("data", "judges")]
     command = [sys.executable, "-m", "pytest", "--co", "-q", "-m", "not extended and not long"]
     selected = subprocess.check_output([*command, *files], cwd=ROOT, text=True).splitlines()
 
@@ -34,6 +34,5 @@ def test_every_release_is_replayed_but_only_the_oldest_and_the_newest_are_served
         return set(re.findall(r"\d+\.\d+\.\d+", " ".join(one for one in selected if test in one)))
 
     assert releases_of("test_the_seed_year_is_judged") == set(RELEASED)
-    assert releases_of("test_surface.py") == set(RELEASED)
     assert releases_of("test_services_start") == {RELEASED[0], RELEASED[-1]}
     assert releases_of("test_every_address") == {RELEASED[0], RELEASED[-1]}

@@ -7,7 +7,8 @@ from datetime import timedelta
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from services.tools.demo.format import SEED, read_scenario
+from services.tools.demo.format import read_scenario
+from services.tools.demo.shipped import SEED
 from tests.support.story import local
 from thidua.clock import local_day
 from thidua.contracts import recording as r

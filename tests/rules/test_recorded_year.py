@@ -7,10 +7,11 @@ from datetime import date
 
 import pytest
 
-from services.tools.demo.format import SEED, read_scenario
+from services.tools.demo.format import read_scenario
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
+from services.tools.demo.shipped import SEED
 from tests.rules.recorded_year import AUTHORITY, CYCLE, ENTERED, recorded_year
 from tests.support.played import played
 from thidua.contracts import ballots as b

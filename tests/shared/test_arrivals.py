@@ -50,7 +50,7 @@ def test_where_others_were_at_work_no_limit_is_opened_again() -> None:
     for day in range(30):
         assert arrivals.take("units", NOW + day * DAY)
     arrivals.correct(NOW + 10 * DAY, NOW + 29 * DAY)
-    assert arrivals.going_on(NOW + 10 * DAY, NOW + 29 * DAY, ("units",)) == {}
+    assert arrivals.after_correction(NOW + 10 * DAY, NOW + 29 * DAY, ("units",)) == {}
     assert not arrivals.take("units", NOW + 28 * DAY)
 
 
@@ -70,7 +70,7 @@ def test_a_service_whose_first_event_came_by_the_wrong_clock_goes_back_too() -> 
 
 def test_what_the_server_stamps_by_after_a_correction_may_stand() -> None:
     arrivals = jumped("units")
-    going_on = arrivals.going_on(NOW + DAY, WRONG, ("units", "ballots", "pledges"))
+    going_on = arrivals.after_correction(NOW + DAY, WRONG, ("units", "ballots", "pledges"))
     assert going_on == {"units": NOW + DAY, "ballots": NOW, "pledges": NOW}
     assert not arrivals.take("units", NOW + DAY)
     arrivals.correct(NOW + DAY, WRONG)

@@ -15,14 +15,13 @@ from pathlib import Path
 import pytest
 
 from tests.support.fixed_date import START
+from tests.support.paths import SOURCE_FOLDERS
 from thidua.clock import WallClock
 from thidua.contracts.base import Role
 from thidua.contracts.registry import CONTRACTS, SERVICES
 
 ROOT = Path(__file__).parents[2]
-SOURCES = sorted(
-    path for top in ("services", "shared/thidua") for path in (ROOT / top).rglob("*.py")
-)
+SOURCES = sorted(path for top in SOURCE_FOLDERS for path in (ROOT / top).rglob("*.py"))
 TESTS = sorted((ROOT / "tests").rglob("*.py"))
 LOCKS = sorted((ROOT / "requirements").glob("*.lock"))
 PLATFORM = re.compile(r"sys\.platform [!=]= '\w+'|not Path\('/(dev|proc)/[\w/]+'\)\.exists\(\)")
@@ -303,10 +302,12 @@ def test_a_lock_pins_every_direct_dependency(lock: Path) -> None:
 
 
 def test_the_applications_lock_pins_the_librarys_dependencies() -> None:
-    project = tomllib.loads((ROOT / "shared/pyproject.toml").read_text(encoding="utf-8"))["project"]
+    files = (ROOT / folder / "pyproject.toml" for folder in ("shared", "."))
+    projects = [tomllib.loads(file.read_text(encoding="utf-8"))["project"] for file in files]
     pinned = (ROOT / "requirements/run.lock").read_text(encoding="utf-8")
-    for asked in (*project["dependencies"], *project["optional-dependencies"]["services"]):
-        name = re.split(r"[\[~=<>]", asked)[0].lower()
+    needed = (re.split(r"[\[~=<>]", one)[0].lower() for x in projects for one in x["dependencies"])
+    # The image has the library itself, and downloads no server.
+    for name in set(needed) - {"thidua", "py-rattler"}:
         assert f"\n{name}==" in f"\n{pinned}", name
 
 

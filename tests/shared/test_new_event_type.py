@@ -18,6 +18,7 @@ from tests.rules.mistakes.years import EXTENDED, PLAYED_FROM_EXAMPLE, year_named
 from tests.shared.contracts.schemas import GOLDEN
 from tests.snapshots.log import FIRST_JUDGE_VERSION
 from tests.snapshots.steps import read_additions
+from tests.support.paths import SOURCE_FOLDERS
 from thidua.contracts import CONTRACTS, SERVICES, EventData, Role, event_of
 from thidua.contracts.base import DerivedEventData
 from thidua.contracts.declared import ABOUT
@@ -187,7 +188,7 @@ def test_an_event_type_stands_nowhere_but_where_the_recipe_says() -> None:
     places = re.findall(r"(?:`|# )((?:[\w.-]+/)+[\w.-]*)[`\n]", recipe)
     known = [
         path.relative_to(ROOT).as_posix()
-        for top in ("services", "shared/thidua")
+        for top in SOURCE_FOLDERS
         for path in (ROOT / top).rglob("*.py")
         if re.search("InspectionRecorded|inspection-recorded", path.read_text(encoding="utf-8"))
     ]

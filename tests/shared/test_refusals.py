@@ -15,6 +15,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.paths import SOURCE_FOLDERS
 from thidua.refusals import CATALOGUE, Code, Refusal, Stage, Words, problem
 
 TEXTS = [field.name for field in fields(Refusal) if field.name.endswith(("_vi", "_en"))]
@@ -66,7 +67,7 @@ def test_every_code_is_said_by_somebody_and_provoked_by_a_test(subtests: pytest.
 @cache
 def said() -> set[str]:
     """Names in all modules that may refuse something: the catalogue lists, and refuses nothing."""
-    paths = [*(ROOT / "services").rglob("*.py"), *(ROOT / "shared" / "thidua").rglob("*.py")]
+    paths = [path for folder in SOURCE_FOLDERS for path in (ROOT / folder).rglob("*.py")]
     return names_in(path for path in paths if path.parent.name != "refusals")
 
 

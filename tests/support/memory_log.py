@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import time
 from collections import Counter
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from tests.support.clock import real_now
 from thidua.log.entry import Entry, read_entry
 from thidua.log.event_log import (
     TRACED,
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 def _now_ms() -> int:
-    return time.time_ns() // 1_000_000
+    return int(real_now().timestamp() * 1000)
 
 
 @dataclass(slots=True)

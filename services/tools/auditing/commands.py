@@ -40,7 +40,7 @@ from services.tools.auditing.replaying import (
     replay_read_models,
     rows_by_primary_key,
 )
-from services.tools.options import LanguageOption
+from services.tools.language import LanguageOption
 from thidua.audit.comparing import compare
 from thidua.audit.internal_errors import InternalError, naming_internal_errors
 from thidua.audit.log_position import BeyondError, position_before, read_moment

@@ -16,9 +16,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from services.tools.demo.format import SEED
 from services.tools.demo.progress import Progress
-from services.tools.options import LanguageOption
+from services.tools.demo.shipped import SEED
+from services.tools.language import LanguageOption
 from thidua.cli.help import command_help
 from thidua.cli.terminal import preferred_language
 from thidua.errors import ThiduaError

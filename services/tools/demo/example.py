@@ -15,12 +15,13 @@ import typer
 from services.common.installation.exits import exit_on_error
 from services.common.installation.founding_record import GenesisRecord
 from services.reporting.projector.temporary_rebuilds import fingerprints_of_log
-from services.tools.demo.format import SEED, read_scenario
+from services.tools.demo.format import read_scenario
 from services.tools.demo.log_reading import read_entries
 from services.tools.demo.narration import Narrator
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.progress import Progress
 from services.tools.demo.results import describe_outcome, names_in
+from services.tools.demo.shipped import SEED
 from services.tools.installing.policy_file import prepare_paper_record
 from services.tools.installing.setup.invitations import (
     PagesUnavailableError,

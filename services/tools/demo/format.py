@@ -12,7 +12,7 @@ from bisect import bisect_left
 from dataclasses import dataclass
 from datetime import date, datetime
 from pathlib import Path
-from typing import Annotated, Any, Final, Literal, TypeVar
+from typing import Annotated, Any, Literal, TypeVar
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
@@ -241,6 +241,3 @@ def _check_line(line: Line, setup: Setup, earlier: list[Line], number: int) -> N
         raise ScenarioError(
             number, both("chưa sắp theo giờ đến", "lines are not sorted by arrival")
         )
-
-
-SEED: Final = Path(__file__).with_name("border-2020.jsonl")

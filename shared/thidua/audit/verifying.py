@@ -71,7 +71,7 @@ class Verified:
     disclosed: tuple[RowFound, ...] = ()
     caveats: tuple[Caveat, ...] = ()
     on_behalf: tuple[OnBehalf, ...] = ()
-    summary: str = ""
+    summary: str = field(default="", kw_only=True)
     """The main reason why the log did not pass, in a plain sentence."""
     coverage: tuple[OfficeCoverage, ...] = ()
     """How many of each office's events have a kept receipt. It is empty if the replay stopped at a fault."""
@@ -232,12 +232,12 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
         rows,
         tuple(findings.caveats),
         tuple(findings.on_behalf),
-        summarise(findings.results(), findings.caveats, findings.names, files),
         tuple(findings.coverage),
         tuple(findings.papers) or _unchecked_papers(task),
         years,
         records,
         len(read_log_keys(task.folder)[1:]),
+        summary=summarise(findings.results(), findings.caveats, findings.names, files),
     )
 
 

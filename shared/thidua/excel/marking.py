@@ -116,7 +116,7 @@ def _restore_formula_result(
 
 def _annotate_sheet(sheet: Any, heading_row: int, faults: tuple[Fault, ...]) -> None:
     # openpyxl's public accessors create every cell up to the sheet's last formatted one.
-    filled = [cell for cell in sheet.cells.values() if cell.value is not None]
+    filled = [cell for cell in sheet._cells.values() if cell.value is not None]  # noqa: SLF001 - iter_rows would create every empty cell
     headings = {cell.column: str(cell.value).strip() for cell in filled if cell.row == heading_row}
     error_column = next((number for number, heading in headings.items() if heading == COLUMN), None)
     error_column = error_column or max(headings, default=0) + 1

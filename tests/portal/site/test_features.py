@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from services.portal import features
+from services import portal
 from services.portal.site import FEATURES, SCRIPT_FOLDERS, TEMPLATE_FOLDERS
 
 
 def test_every_feature_with_routes_is_listed_once():
-    with_routes = [path.parent for path in Path(features.__file__).parent.glob("*/routes.py")]
+    with_routes = [path.parent for path in Path(portal.__file__).parent.rglob("routes.py")]
 
     assert sorted(feature.folder for feature in FEATURES) == sorted(with_routes)
 

@@ -57,7 +57,7 @@ async def test_a_new_election_is_no_further_round_of_the_conference(site):
 
 
 async def test_the_conference_page_has_the_votes_that_were_cast_in_the_hall(site):
-    assert "BV Phổi Thông Xanh | 5 | ✓ Đạt | 4" in await text(site, f"{YEARS}/2024/hoi-nghi")
+    assert "BV Phổi Thông Xanh | 5 | 4 | ✓ Đạt" in await text(site, f"{YEARS}/2024/hoi-nghi")
 
 
 async def test_a_download_of_the_board_has_each_state_alone(site):

@@ -11,6 +11,7 @@ import pytest
 from pydantic import ValidationError
 
 from tests.shared.contracts.schemas import GOLDEN
+from tests.support.paths import SOURCE_FOLDERS
 from thidua.contracts import CONTRACTS, Event, EventData, event_of, upcast, wire_names
 from thidua.contracts import units as u
 from thidua.contracts.envelope import FormError, as_event, read_envelope
@@ -116,7 +117,7 @@ def test_no_code_looks_for_a_former_version_that_nobody_gives_it() -> None:
     names = re.compile(rf"\b({'|'.join(data.__name__ for data in FORMER)})\b")
     found = [
         f"{path.relative_to(ROOT)}: {line.strip()}"
-        for folder in ("services", "shared/thidua")
+        for folder in SOURCE_FOLDERS
         for path in (ROOT / folder).rglob("*.py")
         # thidua.events exports the models under names without a version, and messages cite those.
         if "contracts" not in path.parts and path != ROOT / "shared/thidua/events.py"

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.tools.demo.format import SEED
+from services.tools.demo.shipped import SEED
 from tests.support.story import local
 from tests.tools.demo.dutiful import Dutiful
 from tests.tools.demo.going_by import Year

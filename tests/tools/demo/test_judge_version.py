@@ -4,9 +4,10 @@ import json
 
 import pytest
 
-from services.tools.demo.format import SEED, ScenarioError, parse_scenario, read_scenario
+from services.tools.demo.format import ScenarioError, parse_scenario, read_scenario
 from services.tools.demo.rehearsal import with_judge_version
 from services.tools.demo.sandbox import plan_sandbox_log
+from services.tools.demo.shipped import SEED
 from thidua.deciding.judge_versions import NEWEST
 
 pytestmark = pytest.mark.slow

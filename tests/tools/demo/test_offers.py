@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from services.tools.demo.format import SEED
+from services.tools.demo.shipped import SEED
 from tests.tools.demo.going_by import Year, is_it
 from thidua.contracts import units as u
 

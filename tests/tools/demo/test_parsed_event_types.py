@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.tools.demo.format import SEED
 from services.tools.demo.sandbox import JUDGES
+from services.tools.demo.shipped import SEED
 from tests.support.played import played
 from thidua.contracts import CONTRACTS
 from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_frame, evolve_registry

@@ -12,8 +12,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.tools.demo.format import SEED, read_scenario
+from services.tools.demo.format import read_scenario
 from services.tools.demo.sandbox import JUDGES, plan_sandbox_log
+from services.tools.demo.shipped import SEED
 from tests.support.memory_log import MemoryLog
 from thidua.client.door_client import Publisher
 from thidua.clock import to_ms

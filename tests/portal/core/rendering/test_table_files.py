@@ -143,7 +143,16 @@ async def test_numbers_and_moments_of_a_page_are_numbers_and_moments_in_its_file
 async def test_a_tabs_fraction_is_a_number_in_english_too(tmp_path):
     office = new_cluster(tmp_path)
     table = {"quy-che/bang-diem": scoring_table(("1", 10))}
-    await office.sign(SET_UP | table | {"cum-cham/AA/1": "8,5"})
+    await office.sign(
+        SET_UP
+        | table
+        | {
+            "cum-cham/AA/1": "8,5",
+            "cum-cham/BB/1": "8",
+            "cum-cham/CC/1": "7",
+            "diem/ngay-chot": day("20/11"),
+        }
+    )
 
     rows = rows_of(await office.client.get(f"/en/nam/{OFFICE_CYCLE}/diem?bang=diem.csv"))
 

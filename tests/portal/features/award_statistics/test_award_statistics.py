@@ -54,7 +54,8 @@ async def reader(amended, visit):
 async def sheet(reader, name, query):
     answer = (await reader.get(f"/thong-ke?bang={name}.xlsx&{query}")).raise_for_status()
     found = openpyxl.load_workbook(BytesIO(answer.content)).active
-    rows = list(found.iter_rows(min_row=2))
+    # The titles and notes around the table are in the first column alone.
+    _, *rows = (row for row in found.iter_rows() if row[1].value is not None)
     assert found.column_dimensions["A"].width >= max(len(row[0].value) for row in rows)
     assert all(cell.data_type != "f" for row in rows for cell in row)
     return [tuple(cell.value for cell in row) for row in rows]

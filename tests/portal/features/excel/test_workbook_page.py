@@ -14,7 +14,8 @@ import httpx
 import openpyxl
 import pytest
 
-from services.tools.demo.format import SEED, read_scenario
+from services.tools.demo.format import read_scenario
+from services.tools.demo.shipped import SEED
 from tests.portal.support.forms import form_of, to_be_signed
 from tests.portal.support.moments import sla_scores
 from tests.portal.support.open_desk import OpenDesk, stopped_before

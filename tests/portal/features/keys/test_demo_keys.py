@@ -79,4 +79,4 @@ def test_only_the_demo_command_can_replace_the_empty_list():
     files = [*root.glob("services/**/*.py"), *deployment]
     users = {path for path in files if re.search(rb"(?i)demo_keys", path.read_bytes())}
     scenarios = root / "services" / "tools" / "demo"
-    assert users == {scenarios / "demo.py", scenarios / "demo_keys.py"}
+    assert users == {scenarios / "command.py", scenarios / "demo_keys.py"}

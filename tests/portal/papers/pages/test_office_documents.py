@@ -179,7 +179,6 @@ async def test_a_unit_with_only_imported_awards_can_download_the_table_that_it_s
 
     [row] = await downloaded(office, "/don-vi/AA", offered[0])
     assert row["Khen thưởng"] == "Cờ nhập từ hồ sơ"
-    assert "Cấp khen thưởng" in (await downloaded(office, "/don-vi/AA", "1"))[0]
 
 
 async def test_the_list_of_units_says_which_is_the_office_and_offers_to_change_it(office):

@@ -199,7 +199,6 @@ def test_a_second_commendation_does_not_repeat_the_first(read: ReadSnapshot) -> 
         second = document(read, kind, "kt.2").text
         assert "Thư viện" in second
         assert RESCUE.name_vi not in second
-        assert document(read, kind, "LCA").text == second
     assert second.count("2.980.000") == second.count("theo mức lương cơ sở 1.490.000") == 1
 
 

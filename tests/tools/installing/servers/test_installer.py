@@ -203,7 +203,7 @@ def test_an_environment_that_cannot_be_written_is_named(channel, tmp_path):
     "command",
     [
         ["services.tools.installing.servers"],
-        ["pytest", "-q", "-p", "no:cacheprovider", "tests/shared/log"],
+        ["pytest", "-q", "-p", "no:cacheprovider", "tests/shared/server/redis_log"],
         ["thidua.cli.app:main", "demo", "--once"],
     ],
     ids=["make", "pytest", "demo"],
