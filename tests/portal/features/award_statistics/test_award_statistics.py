@@ -55,7 +55,7 @@ async def sheet(reader, name, query):
     answer = (await reader.get(f"/thong-ke?bang={name}.xlsx&{query}")).raise_for_status()
     found = openpyxl.load_workbook(BytesIO(answer.content)).active
     # The titles and notes around the table are in the first column alone.
-    _, *rows = (row for row in found.iter_rows() if row[1].value is not None)
+    _, *rows = (row for row in found.iter_rows() if any(cell.value is not None for cell in row[1:]))
     assert found.column_dimensions["A"].width >= max(len(row[0].value) for row in rows)
     assert all(cell.data_type != "f" for row in rows for cell in row)
     return [tuple(cell.value for cell in row) for row in rows]
