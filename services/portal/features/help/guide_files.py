@@ -27,7 +27,7 @@ PICTURES: Final = FOLDER / "pictures"
 _TOUR: Final = "tour"
 """The only page in English."""
 _READING_ORDER: Final = (
-    "bat-dau", "nam-thi-dua", "sua-sai-sot", "nhap-du-lieu", "van-ban",
+    "don-vi", "bat-dau", "nam-thi-dua", "sua-sai-sot", "nhap-du-lieu", "van-ban",
     "khen-thuong-ca-nhan", "nam-hoc", "bo-phieu-kin", "tai-khoan", _TOUR,
 )  # fmt: skip
 _GUIDE_LINK: Final = re.compile(r"([\w-]+)\.md(#.*)?")

@@ -15,6 +15,7 @@ from services.portal.core.rendering.page_route import PageRoute
 from services.portal.core.routing import Feature
 from services.portal.features.help.event_catalogue import EVENT_TYPES, MAIN_EVENTS, ROLE_NAMES
 from services.portal.features.help.guide_files import PICTURES, guide_pages
+from services.portal.features.help.roles import READERS
 from thidua.refusals import CATALOGUE
 
 if TYPE_CHECKING:
@@ -49,7 +50,9 @@ def _pages(site: Site, language: str) -> APIRouter:
 
     @routes.get(HELP)
     def contents() -> HTMLResponse:
-        return render("help.html", HELP, pages=guide_pages(language).values())
+        return render(
+            "help.html", HELP, readers=READERS[language], pages=guide_pages(language).values()
+        )
 
     @routes.get(EVENT_CATALOGUE)
     def event_types() -> HTMLResponse:

@@ -10,13 +10,27 @@ from tests.portal.support.html import Page
 from tests.reporting.entries import CYCLE
 
 
-@pytest.mark.parametrize(("root", "first"), [("", "bat-dau"), ("/en", "tour")])
+@pytest.mark.parametrize(("root", "first"), [("", "don-vi"), ("/en", "tour")])
 async def test_help_lists_every_file_and_starts_in_the_readers_language(client, root, first):
     links = Page.read((await client.get(f"{root}/tro-giup")).text).links
     pages = [link for link in links if link.startswith(f"{root}/tro-giup/") and "#" not in link]
 
     assert pages[0] == f"{root}/tro-giup/{first}"
     assert {f"{root}/tro-giup/{file.stem}" for file in FOLDER.glob("*.md")} < set(pages)
+
+
+@pytest.mark.parametrize(
+    ("root", "first"),
+    [("", ["don-vi#đăng-nhập", "don-vi#biểu-quyết"]), ("/en", ["tour#sign-in-and-vote"])],
+)
+async def test_help_opens_by_role_with_a_clerks_signing_in_and_voting(client, root, first):
+    page = Page.read((await client.get(f"{root}/tro-giup")).text)
+    links = [unquote(link) for link in page.links if link.startswith(f"{root}/tro-giup/")]
+
+    assert page.faults == []
+    assert links[: len(first)] == [f"{root}/tro-giup/{link}" for link in first]
+    for path, anchor in (link.split("#") for link in links if "#" in link):
+        assert f'id="{anchor}"' in (await client.get(path)).text, anchor
 
 
 async def test_every_link_and_picture_of_the_guide_is_served_by_the_site(client):
