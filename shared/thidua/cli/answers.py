@@ -43,19 +43,31 @@ SCHEMA_VERSION: Final = 1
 
 
 class Exit(IntEnum):
-    """The exit codes of all commands."""
+    """The exit codes of all commands. ``make golden`` writes their docstrings into the manual."""
 
     GOOD = 0
+    """Success."""
     FAILED = 1
+    """The command failed. For ``status``, the system needs attention. After an audit, it says nothing about the log."""
     USAGE = 2
+    """The usage is wrong, or a setting is missing."""
     REFUSED = 3
-    """Refused by the rules, or failed schema validation."""
+    """
+    The event was refused or is invalid: correct it, and send it as a new event. If its key or origin was
+    rejected, repair that and flush the outbox instead.
+    """
     UNPROVEN = 4
-    """A signature or cryptographic proof failed verification."""
+    """A signature, a proof or a backup failed verification. Do not rely on the data."""
     NOT_FOUND = 5
+    """The object was not found."""
     UNAVAILABLE = 7
-    """Not delivered yet; retrying is safe and may succeed."""
+    """A server is unavailable, or the event is not decided yet. Running the command again is safe."""
     PARTLY = 8
+    """Some events were recorded, and some were refused."""
+    NOT_CHECKED = 9
+    """Something could not be checked, or a paper differs from the log."""
+    BROKEN_PIPE = 141
+    """The program that read the output of ``event follow`` has stopped."""
 
 
 KeyFile = Annotated[

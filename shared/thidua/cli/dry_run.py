@@ -13,7 +13,6 @@ if TYPE_CHECKING:
     from thidua.client.outgoing import Outgoing
     from thidua.client.publisher_client import PublisherClient
 
-_EXIT_NOT_CHECKED: Final = 9
 _LABELS: Final = {
     "would-be-recorded": both("sẽ được ghi", "would be recorded"),
     "would-be-refused": both("sẽ bị từ chối", "would be refused"),
@@ -54,7 +53,7 @@ def try_events(client: PublisherClient, events: list[Outgoing], *, as_json: bool
     )
     states = {trial.state for trial in trials}
     if "valid-locally" in states:
-        return _EXIT_NOT_CHECKED
+        return Exit.NOT_CHECKED
     if states == {"would-be-recorded"}:
         return Exit.GOOD
     if states == {"would-be-refused"}:

@@ -11,10 +11,11 @@ import sys
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
+from thidua.cli.answers import Exit
+
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-_EXIT_BROKEN_PIPE: Final = 141
 _POLL_MS: Final = 10
 _POLLS: Final = 100
 """How often a pipe's reader is checked. The wait must end, because a program may read only after our exit."""
@@ -68,7 +69,7 @@ def abandon_output() -> int:
     # Python would otherwise fail once more when it flushes the rest at its exit.
     with suppress(OSError):
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-    return _EXIT_BROKEN_PIPE
+    return Exit.BROKEN_PIPE
 
 
 def await_reader(pipe: int) -> bool:
