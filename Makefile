@@ -200,6 +200,7 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.shared.exported_events
 	@$(BIN)/python -m tests.docs.service_readmes
 	@$(BIN)/python -m tests.door.event_examples
+	@$(BIN)/python -m tests.docs.reference.pages
 	@$(BIN)/python -m services.common.asyncapi
 	@$(BIN)/python -m tests.door.openapi_document
 	@$(BIN)/python -m tests.audit.known_entries

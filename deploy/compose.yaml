@@ -587,7 +587,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by deploy/admin access grant LCA. Manages direct publishing to Redis; see docs/operate/compose.md.
+  # Run by deploy/admin access grant LCA. Manages direct publishing to Redis; see docs/operate/larger-installations.md.
   access:
     <<: *guarded
     profiles: [access]
@@ -613,7 +613,7 @@ services:
     pids_limit: 64
     healthcheck: {disable: true}
 
-  # Run by deploy/admin vault list. Opens the vault of personal data, which only the caretaker also reads; see docs/operate/monitoring.md.
+  # Run by deploy/admin vault list. Opens the vault of personal data, which only the caretaker also reads; see docs/operate/personal-data.md.
   vault:
     <<: *guarded
     profiles: [vault]

@@ -3,7 +3,7 @@ Copy a site's log, verify the copy and write a report to print, as an auditor do
 
     python examples/audit_log.py http://127.0.0.1:8080 FINGERPRINT FOLDER
 
-`make demo` prints this command with its own key fingerprint. See docs/audit/findings.md.
+`make demo` prints this command with its own key fingerprint. See docs/audit/first-audit.md.
 """
 
 import argparse

@@ -4,7 +4,7 @@ Publish a unit's report to its Redis stream with FastStream, and print the recei
     REDIS_URL=redis://publisher-LCA:PASSWORD@HOST:PORT python examples/publisher.py FOLDER BVHTTDL/BGPB/2021
 
 FOLDER holds the unit's `thidua.toml`; `make demo` prints this command. Each run sends a new, permanent report.
-Prefer `submit_report.py`, whose outbox keeps an event through an outage. See docs/integrate/first-event.md.
+Prefer `submit_report.py`, whose outbox keeps an event through an outage. See docs/integrate/python.md.
 """
 
 import argparse

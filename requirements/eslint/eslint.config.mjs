@@ -18,7 +18,7 @@ const NEWER_METHODS = [
 ];
 /** Static methods that the plugin's data lacks. */
 const NEWER_STATIC_METHODS = ["AbortSignal.timeout", "AbortSignal.any", "URL.canParse", "URL.parse", "Response.json"];
-const message = "It is missing in a supported browser (docs/operate/compose.md).";
+const message = "It is missing in a supported browser (docs/reference/supported-versions.md).";
 
 export default [
   // A library keeps its own style, and a generated module is linted in its sources.

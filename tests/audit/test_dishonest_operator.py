@@ -100,12 +100,12 @@ def test_the_manual_says_what_reveals_each_attack(play, year, tmp_path):
     with_receipts = outcome(operator.audit(archive, operator.kept)) if operator.kept else alone
     witness = "refuses" if witness_refuses(operator, archive, tmp_path / "witness") else "no"
 
-    rows = {row[0]: row[1:] for row in table("audit/findings.md", "The operator…")}
+    rows = {row[0]: row[1:] for row in table("audit/guarantees.md", "The operator…")}
     assert [alone, with_receipts, witness] == rows[play.__doc__]
 
 
 def test_both_manuals_list_exactly_these_attacks():
-    english = table("audit/findings.md", "The operator…")
+    english = table("audit/guarantees.md", "The operator…")
     words = {
         "không phát hiện": "no",
         "cảnh báo": "warning",
@@ -115,7 +115,7 @@ def test_both_manuals_list_exactly_these_attacks():
     }
     vietnamese = [
         [words[cell] for cell in row[1:]]
-        for row in table("vi/kiem-tra/kiem-tra-so.md", "Bên vận hành…")
+        for row in table("vi/kiem-tra/doc-bao-cao.md", "Bên vận hành…")
     ]
 
     assert [row[0] for row in english] == [play.__doc__ for play in ATTACKS]

@@ -40,7 +40,7 @@ def seed_export(sealed_year, tmp_path_factory):
     return exported(archive, tmp_path_factory.mktemp("export"), ("csv", "xlsx"))
 
 
-@pytest.mark.parametrize("page", ["audit/findings.md", "vi/kiem-tra/kiem-tra-so.md"])
+@pytest.mark.parametrize("page", ["audit/analysis.md", "vi/kiem-tra/so-lieu.md"])
 def test_the_manual_promises_exactly_the_columns_that_are_written(seed_export, page):
     text = (ROOT / "docs" / page).read_text(encoding="utf-8")
     for name in TABLES:

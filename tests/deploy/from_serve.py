@@ -1,4 +1,4 @@
-"""The steps of docs/operate/backups.md that move a log from ``thidua serve`` into the Compose stack."""
+"""The steps of docs/operate/recover.md that move a log from ``thidua serve`` into the Compose stack."""
 
 from __future__ import annotations
 

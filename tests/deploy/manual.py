@@ -24,10 +24,20 @@ if TYPE_CHECKING:
 ROOT: Final = DEPLOY.parent
 MANUAL: Final = [
     ROOT / "docs" / "operate" / f"{page}.md"
-    for page in ("compose", "monitoring", "backups", "keys")
+    for page in (
+        "compose",
+        "larger-installations",
+        "monitoring",
+        "personal-data",
+        "backups",
+        "upgrade",
+        "recover",
+        "faults",
+        "keys",
+    )
 ]
 TLS: Final = "TLS"
-BACKUP: Final = "Backup"
+BACKUP: Final = "A manual backup"
 LOST: Final = "When data is lost"
 TRIMMING: Final = "Trimming"
 FOLLOWING: Final = "Following an event"
@@ -50,10 +60,8 @@ NOT_RUN: Final = {
     "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
     "make -C ~/thidua server": "it is for thidua serve",
     "deploy/admin recover": "it asks a question; tests/deploy/lost_checkout.py runs it",
+    "thidua admin": "a command's name",
     "thidua recover": "a command's name; tests/tools/restoring/recover runs it",
-    "thidua log authority-keys": "a command's name",
-    "thidua backups delete-series": "a command's name",
-    "thidua backups try-folder": "a command's name",
     "thidua outbox flush": "a publisher's command, which needs its key and outbox",
     "thidua keygen door.pem --kid services/door-2 --owner /services/door --origin ORIGIN": "for a door that runs outside Compose and thidua serve",
     "thidua key register": "a command's name; the authority runs it with its own key",

@@ -42,6 +42,13 @@ def test_each_command_that_the_suite_looks_up_is_in_the_manual_once() -> None:
     assert {words: count for words, count in counts.items() if count != 1} == {}
 
 
+def test_the_checklist_for_going_live_has_only_commands_of_these_pages() -> None:
+    checklist = (ROOT / "docs/operate/go-live.md").read_text(encoding="utf-8")
+    shown = {block["text"].strip() for block in BLOCK.finditer(checklist)}
+    known = {line.partition(" # ")[0].strip() for one in ALL for line in one.text.splitlines()}
+    assert set() < shown <= known
+
+
 def test_to_restore_everything_of_ours_is_stopped() -> None:
     [restore] = [one.text for one in ALL if " log restore " in one.text and one.section == LOST]
     assert restore.startswith("make down\n")

@@ -28,7 +28,10 @@ from thidua_server.service.app import ServiceSettings
 from thidua_server.service.settings import Settings
 
 ROOT = DEPLOY.parent
-PAGE = (ROOT / "docs" / "reference/settings.md").read_text("utf-8")
+PAGE = "".join(
+    (ROOT / "docs/reference" / name).read_text("utf-8")
+    for name in ("settings.md", "process-settings.md")
+)
 FIELDS = {
     f"THIDUA_{name}".upper()
     for kind in (
@@ -103,7 +106,8 @@ def test_the_manual_says_the_default_of_every_setting_in_the_example(name: str, 
 
 def test_the_manual_explains_no_setting_that_is_gone() -> None:
     explained = set(re.findall(r"`((?:THIDUA|REDIS|POSTGRES|PYTHON)_[A-Z_]+)`", PAGE))
-    assert explained <= KNOWN | ONLY_COMPOSE | ONLY_UP | variables().keys()
+    known = KNOWN | ONLY_COMPOSE | ONLY_UP | variables().keys()
+    assert explained <= known | {f"{name}_FILE" for name in known}
 
 
 def test_the_log_of_the_example_is_a_sandbox_that_begins_now() -> None:

@@ -1,4 +1,4 @@
-"""The programs of the manual's page on consuming events."""
+"""The programs of the manual's page on receiving events."""
 
 from tests.docs.markdown_pages import ROOT, blocks
 

@@ -32,3 +32,9 @@ def spans(page: Path) -> list[str]:
 
 def python_blocks(page):
     return re.findall(r"```python\n(.*?)```", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL)
+
+
+def section(page: Path, heading: str) -> str:
+    """Return the text between a heading and the next one, of any level."""
+    parts = re.split(r"^##+ (.+)\n", text(page), flags=re.MULTILINE)
+    return parts[parts.index(heading) + 1]

@@ -16,8 +16,8 @@ from services.archive.settings import ReportingSettings
 from services.door.app import DoorSettings
 from services.portal.features.help.guide_files import FOLDER as GUIDE
 from tests.docs.markdown_pages import FENCE, ROOT, blocks, spans, text
+from tests.docs.reference.pages import GENERATORS
 from tests.support.command_tree import commands, options
-from thidua.audit.checks import CHECKS
 from thidua.client.identity import NAMES
 from thidua_server.service.app import ServiceSettings
 from thidua_server.service.settings import Settings
@@ -31,6 +31,7 @@ MADE_WHEN_RUN = re.compile(
     r"|^(secrets/)?(alerts|webhooks)\.toml$|^acknowledged-findings\.json$|^compose\.override\.yaml$"
 )
 SETTING = re.compile(r"\bTHIDUA_[A-Z_]*[A-Z]\b")
+SECTION_ADDRESS = re.compile(r"(docs/[\w/-]+\.md)(?:#|, mục |, (?=[A-Z]))([\w' -]+)")
 MAX_WORDS_IN_A_CELL = 40
 
 
@@ -49,6 +50,20 @@ PAGES = listed("*.md")
 EACH_PAGE = pytest.mark.parametrize(
     "page", PAGES, ids=[path.relative_to(ROOT).as_posix() for path in PAGES]
 )
+WRITTEN = [page for page in PAGES if page.relative_to(ROOT).as_posix() not in GENERATORS]
+EACH_WRITTEN_PAGE = pytest.mark.parametrize(
+    "page", WRITTEN, ids=[path.relative_to(ROOT).as_posix() for path in WRITTEN]
+)
+
+
+def anchor_of(heading: str) -> str:
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+
+
+@cache
+def anchors(page: Path) -> frozenset[str]:
+    headings = re.findall(r"^#+ (.+)$", FENCE.sub("", text(page)), re.MULTILINE)
+    return frozenset(map(anchor_of, headings))
 
 
 def shell_lines(page: Path) -> list[str]:
@@ -97,13 +112,10 @@ def test_every_link_leads_somewhere(page: Path) -> None:
         path, _, anchor = target.partition("#")
         there = (page.parent / path).resolve() if path else page
         assert there.exists(), target
-        if anchor:
-            headings = re.findall(r"^#+ (.+)$", text(there), re.MULTILINE)
-            slugs = {re.sub(r"[^\w -]", "", one.lower()).replace(" ", "-") for one in headings}
-            assert anchor in slugs, target
+        assert not anchor or anchor in anchors(there), target
 
 
-@EACH_PAGE
+@EACH_WRITTEN_PAGE
 def test_every_path_that_is_named_exists(page: Path) -> None:
     for named in spans(page):
         if not PATH.fullmatch(named) or MADE_WHEN_RUN.search(named):
@@ -115,7 +127,7 @@ def test_every_path_that_is_named_exists(page: Path) -> None:
         assert any(path.exists() for path in near), named
 
 
-@EACH_PAGE
+@EACH_WRITTEN_PAGE
 def test_a_table_cell_is_short_enough_to_read_at_a_glance(page: Path) -> None:
     rows = re.findall(r"^ *\|.*", FENCE.sub("", text(page)), re.MULTILINE)
     cells = [cell for row in rows for cell in re.split(r"(?<!\\)\|", row)]
@@ -167,12 +179,6 @@ def test_what_is_handed_to_the_demo_are_options_of_it(page: Path) -> None:
         assert shown <= options(commands()["thidua demo"]), arguments
 
 
-def test_every_command_is_shown_somewhere() -> None:
-    shown = {name for page in PAGES for line in shell_lines(page) for name, _ in called(line)}
-    ours = {name for name in commands() if name.startswith("thidua ")}
-    assert ours - shown == set()
-
-
 @EACH_PAGE
 def test_a_block_of_code_is_of_the_language_it_says(page: Path) -> None:
     for block in blocks(page):
@@ -189,15 +195,6 @@ def test_a_block_of_code_is_of_the_language_it_says(page: Path) -> None:
         if block.language in ("sh", "bash"):
             read = subprocess.run(["bash", "-n"], input=block.text, text=True, check=False)
             assert read.returncode == 0, block.text
-
-
-def test_the_pages_on_auditing_have_every_check_in_the_words_of_the_command() -> None:
-    english, vietnamese = (
-        text(ROOT / "docs" / one) for one in ("audit/findings.md", "vi/kiem-tra/kiem-tra-so.md")
-    )
-    for number, check in CHECKS.items():
-        assert f"| {number} | {check.title_en} | {check.proves_en} |" in english
-        assert f"| {number} | {check.title_vi} | {check.proves_vi} |" in vietnamese
 
 
 @cache
@@ -245,10 +242,38 @@ def test_every_page_that_the_code_names_exists() -> None:
     assert {address for address in named if not (ROOT / address.decode()).exists()} == set()
 
 
-def test_the_readmes_subscriber_is_the_real_one() -> None:
-    [shown] = re.findall(r"```py\n(.*?)```", text(ROOT / "README.md"), re.DOTALL)
-    source = (ROOT / "services/pledges/app.py").read_text(encoding="utf-8")
-    assert " ".join(shown.split()) in " ".join(source.split())
+def test_every_section_that_the_code_names_is_on_its_page() -> None:
+    named = {
+        (ROOT / address, anchor_of(words))
+        for path in listed("services/*.py", "shared/*.py", "deploy")
+        for address, words in SECTION_ADDRESS.findall(path.read_text("utf-8", errors="replace"))
+    }
+    assert (ROOT / "docs/operate/recover.md", "returning-to-a-snapshot") in named
+    assert {(page, anchor) for page, anchor in named if anchor not in anchors(page)} == set()
+
+
+@pytest.mark.parametrize("page", ["README.md", "docs/develop/first-change.md"])
+def test_an_excerpt_is_quoted_from_the_file_that_it_names(page: str) -> None:
+    [excerpt] = [block.text for block in blocks(ROOT / page) if block.language == "py"]
+    path, code = excerpt.removeprefix("# ").split("\n", 1)
+    assert code in text(ROOT / path)
+
+
+def test_only_the_upgrade_pages_name_a_release() -> None:
+    release = re.compile(r"\b(?:releases?|bản|before|from|than|least) 0\.\d+\.0\b", re.IGNORECASE)
+    naming = {page.name for page in listed("docs/*.md") if release.search(text(page))}
+    assert naming <= {"upgrade.md", "nang-cap.md"}
+
+
+def test_every_page_of_the_manual_is_reached_from_an_index() -> None:
+    reached, unread = set(), [ROOT / "docs/README.md"]
+    while unread:
+        page = unread.pop()
+        reached.add(page)
+        paths = (link.partition("#")[0] for link in LINK.findall(text(page)) if "://" not in link)
+        linked = {(page.parent / path).resolve() for path in paths if path.endswith(".md")}
+        unread += linked - reached
+    assert set(listed("docs/*.md")) - reached == set()
 
 
 def test_the_readmes_speeds_are_those_of_the_performance_page() -> None:

@@ -9,12 +9,7 @@ from services.caretaker.health.problems import Kind
 from tests.docs.markdown_pages import ROOT, SPAN, text
 
 DOCS = ROOT / "docs"
-PAGES = (
-    "vi/van-hanh/mot-may.md",
-    "vi/van-hanh/trien-khai.md",
-    "vi/van-hanh/khoi-phuc.md",
-    "vi/van-hanh/theo-doi.md",
-)
+PAGES = [page.relative_to(DOCS).as_posix() for page in sorted(DOCS.glob("vi/van-hanh/*.md"))]
 SHELL_BLOCK = re.compile(r"^ *```sh\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 TWIN = re.compile(r"<!-- twin: (.+) -->")
 COMMAND = re.compile(r"(deploy/admin|thidua admin|make|docker|sudo) ")
@@ -55,9 +50,9 @@ def test_no_command_in_the_english_prose_is_left_out(page):
     assert missing == []
 
 
-@pytest.mark.parametrize("page", ["vi/van-hanh/mot-may.md", "vi/van-hanh/trien-khai.md"])
-def test_a_set_up_page_names_the_root_key_to_remove(page):
-    assert re.search(r"xóa khóa gốc `\S+/root\.pem`", text(DOCS / page))
+def test_the_checklist_names_the_root_key_to_remove():
+    checklist = text(DOCS / "vi/van-hanh/dung-chinh-thuc.md")
+    assert re.search(r"Xóa khóa gốc khỏi máy[^`]+`\S+/root\.pem`", checklist)
 
 
 def test_every_alert_has_a_row_in_vietnamese():

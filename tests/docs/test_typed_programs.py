@@ -11,7 +11,15 @@ import pytest
 import thidua
 from tests.docs.markdown_pages import ROOT, python_blocks
 
-PAGES = ("docs/integrate/first-event.md", "docs/vi/ket-noi/gui-su-kien.md", "README.md")
+PAGES = (
+    "docs/integrate/python.md",
+    "docs/vi/ket-noi/lap-trinh.md",
+    "README.md",
+    "docs/integrate/first-event.md",
+    "docs/integrate/files.md",
+    "docs/integrate/authority.md",
+    "docs/start/four-events.md",
+)
 MISTAKES = {
     "event_name": ("events.VoteCast", "events.VoteCasted"),
     "field": ("summary=", "sumary="),

@@ -15,8 +15,9 @@ import pytest
 
 from services.tools.demo.format import read_scenario
 from services.tools.demo.log_reading import read_entries
+from tests.docs.markdown_pages import section
 from tests.publishers.running import running_log
-from tests.support.paths import PUBLISHING_PAGE, SEED
+from tests.support.paths import ROOT, SEED
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.deciding.log_index import recorded_event
 from thidua_server.service.embedded_redis import free_port
@@ -30,6 +31,16 @@ ORIGIN: Final = "so.example.vn/p0"
 AUTHORITY: Final = "BVHTTDL"
 CYCLE: Final = f"{AUTHORITY}/BGPB/2021"
 FOUNDING: Final = ("cluster-formed", "unit-registered", "membership-started", "regulation-issued")
+STEPS: Final = (
+    ("keys.md", "Without an invitation"),
+    ("first-event.md", "Write the event"),
+    ("first-event.md", "Try it, then send it"),
+    ("outbox.md", "If the server is unreachable"),
+    ("outbox.md", "If the server stays unreachable"),
+    ("keys.md", "Rotating the key"),
+    ("python.md", "A complete program"),
+)
+"""The sections of the integrator's pages, in the order in which a province follows them."""
 
 
 class Province:
@@ -87,11 +98,11 @@ def province(tmp_path: Path) -> Iterator[Province]:
         province.door.close()
 
 
-def blocks() -> list[tuple[str, str, str]]:
-    """The page's blocks: the words before each, its language, its text."""
-    text = PUBLISHING_PAGE.read_text(encoding="utf-8")
-    found = re.findall(r"(.*?)^```(\w+)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
-    return [(before, language, body) for before, language, body in found]
+def blocks() -> Iterator[tuple[str, str, str]]:
+    """The steps' blocks: the words before each, with the heading for a section's first, its language, its text."""
+    for page, heading in STEPS:
+        text = heading + "\n" + section(ROOT / "docs/integrate" / page, heading)
+        yield from re.findall(r"(.*?)^```(\w+)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
 
 
 def commands(body: str) -> Iterator[tuple[list[str], str | None, int]]:
@@ -109,9 +120,9 @@ def test_what_the_page_tells_a_province_to_do_works_as_it_stands(province: Provi
         name = line.type.split(".")[2]
         if name in FOUNDING or (name, line.subject) == ("cycle-opened", CYCLE):
             province.authority_says(line.type, line.subject, line.data)
-    (province.folder / "examples").symlink_to(PUBLISHING_PAGE.parents[1] / "examples")
+    (province.folder / "examples").symlink_to(ROOT / "examples")
     for before, language, body in blocks():
-        province.line_is_down = "is unreachable**" in before or "stays unreachable" in before
+        province.line_is_down = "is unreachable" in before or "stays unreachable" in before
         settings = province.folder / "thidua.toml"
         if language == "toml" and settings.exists():
             settings.write_text(settings.read_text(encoding="utf-8") + body, encoding="utf-8")

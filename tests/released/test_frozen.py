@@ -16,8 +16,13 @@ from thidua.tlog.prints import releases
 
 
 def changelog() -> str:
-    pages = ("CHANGELOG.md", "OLDER-RELEASES.md")
-    return "\n".join((REPOSITORY / name).read_text(encoding="utf-8") for name in pages)
+    return (REPOSITORY / "CHANGELOG.md").read_text(encoding="utf-8")
+
+
+def listed_releases() -> dict[str, tuple[str, int]]:
+    """Return the date and the judge version of each release in the changelog's table."""
+    rows = re.findall(r"^\| ([\d.]+) \| ([\d-]+) \|[^|]*\| (\d+) \|$", changelog(), re.MULTILINE)
+    return {name: (day, int(judge)) for name, day, judge in rows}
 
 
 @pytest.mark.parametrize("name", FROZEN)
@@ -28,9 +33,8 @@ def test_a_release_keeps_its_event_types_its_changes_and_its_read_models(name: s
 
 
 def test_every_release_is_frozen() -> None:
-    dated = re.findall(r"^## (\S+) \(\d{4}-\d\d-\d\d\)$", changelog(), re.MULTILINE)
-    assert dated
-    named = {*dated, *releases(), current_version()}
+    assert listed_releases()
+    named = {*listed_releases(), *releases(), current_version()}
     assert {name for name in named if ".dev" not in name} == FROZEN.keys(), "run make golden"
 
 
@@ -41,23 +45,21 @@ def test_only_a_development_version_has_an_open_judge_version() -> None:
     assert CHANGES[last_released]
 
 
-def test_the_changelog_states_each_releases_judge_version() -> None:
-    stated = re.findall(r"^## (\S+) .*\n\nJudge version (\d+)\.", changelog(), re.MULTILINE)
-    expected = {name: release["judge"] for name, release in FROZEN.items()}
-    expected[current_version().partition(".dev")[0]] = NEWEST
-    assert {name: int(judge) for name, judge in stated} == expected, (
-        f'begin each entry with "Judge version N."; {COMMAND} writes that of a new version'
+def test_the_changelog_has_only_the_newest_entry_which_states_its_judge_version() -> None:
+    stated = re.findall(r"^## (\d\S+) .*\n\n(?:Judge version (\d+)\.)?", changelog(), re.MULTILINE)
+    assert stated == [(current_version().partition(".dev")[0], str(NEWEST))], (
+        f'begin the entry with "Judge version N.", as {COMMAND} does, and move an earlier one to the upgrade page'
     )
 
 
-def test_the_table_of_releases_agrees_with_their_entries() -> None:
-    entry = r"^## (\S+) \(([\d-]+)\)\n\nJudge version (\d+)\.(?: Commit (`\w+`))?"
-    row = r"^\| \[([\d.]+)\]\S+ \| (\S+) \| (\S*) ?\| (\d+) \|$"
-    entries = re.findall(entry, changelog(), re.MULTILINE)
-    rows = re.findall(row, changelog(), re.MULTILINE)
+def test_the_table_of_releases_has_each_releases_judge_version_and_date() -> None:
+    listed = listed_releases()
+    dated = re.findall(r"^## (\S+) \(([\d-]+)\)$", changelog(), re.MULTILINE)
 
-    assert rows == [(name, day, commit, judge) for name, day, judge, commit in entries]
-    assert len(rows) == len(FROZEN)
+    assert {name: judge for name, (_, judge) in listed.items()} == {
+        name: release["judge"] for name, release in FROZEN.items()
+    }
+    assert dated == [(name, listed[name][0]) for name, _ in dated]
 
 
 def test_make_golden_never_rewrites_the_read_models_of_a_release(

@@ -97,11 +97,8 @@ def lacks_of(kind):
 def open_version_lacks_of(word):
     if not any(word in change.en for change in CHANGES[NEWEST]):
         yield "shared/thidua/deciding/judge_versions.py: a change whose English names the type"
-    rules = (ROOT / "docs/rules/overview.md").read_text("utf-8")
-    if f"`{word}`" not in rules:
-        yield "docs/rules/overview.md: a sentence with the short name in backticks"
-    if f"\n| {NEWEST} | " not in rules.partition("## Earlier versions")[2]:
-        yield f"docs/rules/overview.md: a row for version {NEWEST} in the table of earlier versions"
+    if not any(f"`{word}`" in page.read_text("utf-8") for page in ROOT.glob("docs/rules/*.md")):
+        yield "docs/rules/: a sentence with the short name in backticks"
 
 
 def uncounted_nouns(kind, sentence):

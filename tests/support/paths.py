@@ -7,4 +7,3 @@ SOURCE_FOLDERS = ("services", "shared/thidua", "shared/thidua_server")
 SEED = ROOT / "services" / "tools" / "demo" / "border-2020.jsonl"
 THREE = ROOT / "tests" / "tools" / "demo" / "three-2023.jsonl"
 TIE_FOR_ONE_PLACE = ROOT / "tests" / "tools" / "demo" / "tie-for-one-place.jsonl"
-PUBLISHING_PAGE = ROOT / "docs" / "integrate/first-event.md"

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.system
 
 [EXAMPLE] = [
     block.text
-    for block in blocks(ROOT / "docs" / "integrate/first-event.md")
+    for block in blocks(ROOT / "docs" / "integrate/python.md")
     if "AsyncClient" in block.text
 ]
 YEAR = "BVHTTDL/BGPB/2021"

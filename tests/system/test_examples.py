@@ -1,4 +1,4 @@
-"""The commands that the demo prints, and those of the README and the manual, run against the demo itself."""
+"""The commands that the demo prints, and those of the manual, run against the demo itself."""
 
 import json
 import re
@@ -13,7 +13,7 @@ import httpx
 import pytest
 import redis
 
-from tests.support.paths import PUBLISHING_PAGE
+from tests.docs.markdown_pages import ROOT, section, text
 from tests.support.waiting import wait_until
 from tests.system.running_demo import ENVIRONMENT, run, running_demo
 from thidua.client.feed import Feed
@@ -21,8 +21,8 @@ from thidua.log import Names
 
 pytestmark = pytest.mark.system
 
-README = (Path(__file__).parents[2] / "README.md").read_text(encoding="utf-8")
-LIBRARY = (PUBLISHING_PAGE.parents[1] / "reference/library.md").read_text(encoding="utf-8")
+PYTHON_PAGE = ROOT / "docs/integrate/python.md"
+LIBRARY = text(ROOT / "docs/reference/library.md")
 STEPS = ("thidua event ", "sed ", "thidua key rotate ")
 """The beginnings of the manual's commands that need nothing but a key and a running site."""
 
@@ -165,32 +165,17 @@ def test_the_demo_names_the_address_for_programs_and_the_folder_that_it_deletes(
     assert f"{tmp_path / 'gone' / 'thidua.toml'} is missing." in told
 
 
-def test_the_readme_shows_an_event_as_the_demo_delivers_it(demo):
-    [shown] = map(json.loads, re.findall(r"```json\n(.*?)```", README, re.DOTALL))
-    [delivered] = demo.feed(shown["type"])
-    assert {name: delivered[name] for name in shown} == shown
-
-
-def test_the_readme_leads_an_auditor_to_the_explanation_of_second_place(demo):
+def test_the_demo_leads_an_auditor_to_the_explanation_of_second_place(demo):
     audit = demo.after("copy, verify and replay the log")
-    _, script, site, fingerprint, copy = shlex.split(audit)
-    documented, explain = re.search(
-        r"^(python examples/audit_log.+)\n(.+)", README, re.MULTILINE
-    ).groups()
-    assert documented.split()[1:] == [
-        f"examples/{Path(script).name}",
-        "http://127.0.0.1:8080",
-        "FINGERPRINT",
-        Path(copy).name,
-    ]
+    _, _, site, fingerprint, copy = shlex.split(audit)
     assert (site, fingerprint) == (demo.after("for programs"), demo.after("key fingerprint"))
     printed = run(audit)
     assert printed.startswith("Passed: all ")
     report = Path(printed.partition("The report to print: ")[2].strip())
     assert "2. LCH (Sở VHTTDL Lai Châu) 98.5" in report.read_text(encoding="utf-8")
-    assert "2. LCH (Sở VHTTDL Lai Châu) 98.5" in run(explain, Path(copy).parent)
-    _, command, archive, *result, policy = shlex.split(demo.after("why second"))
-    assert [command, "audit/archive", *result, "audit/policy.txt"] == explain.split()[1:]
+    explain = demo.after("why second")
+    assert "2. LCH (Sở VHTTDL Lai Châu) 98.5" in run(explain)
+    _, _, archive, *_, policy = shlex.split(explain)
     assert (Path(archive) / "checkpoint").exists()
     assert Path(policy).read_text() == Path(copy, "policy.txt").read_text()
 
@@ -207,10 +192,14 @@ def test_the_program_of_the_library_page_verifies_a_copy_and_reads_its_events(de
 
 
 def test_the_publishing_steps_work_in_the_units_folder(demo):
-    steps = (
-        PUBLISHING_PAGE.read_text(encoding="utf-8")
-        .partition("## Step by step")[2]
-        .partition("\n## ")[0]
+    steps = "".join(
+        section(ROOT / "docs/integrate" / page, heading)
+        for page, heading in (
+            ("first-event.md", "Write the event"),
+            ("first-event.md", "Try it, then send it"),
+            ("outbox.md", "If the server is unreachable"),
+            ("keys.md", "Rotating the key"),
+        )
     )
     commands = [line for line in steps.splitlines() if line.startswith(STEPS)]
     assert len(commands) == 6
@@ -244,7 +233,7 @@ def test_the_faststream_publisher_and_the_outbox_take_turns_with_one_key(tmp_pat
         positions = [event["position"] for event in demo.feed("report-submitted")[before:]]
         assert [int(first["position"]), int(second["position"])] == positions[::2]
 
-        manual = PUBLISHING_PAGE.read_text(encoding="utf-8").partition("### With FastStream")[2]
+        manual = section(PYTHON_PAGE, "With FastStream")
         url, _, _, folder, _ = shlex.split(publish)
         sample = re.search(r"```py\n(.*?)```", manual, re.DOTALL)[1]
         sample = re.sub(r'redis://[^"]+', url.removeprefix("REDIS_URL="), sample)
@@ -258,26 +247,8 @@ def test_the_faststream_publisher_and_the_outbox_take_turns_with_one_key(tmp_pat
 
 
 @pytest.mark.long
-def test_one_demo_is_enough_to_practise_the_four_events(tmp_path):
-    section = PUBLISHING_PAGE.read_text(encoding="utf-8").partition("## Practise the four events")[
-        2
-    ]
-    options = re.search(r"`thidua demo (.+?)`", section)[1].split()
-    kinds = ("vote-cast", "chair-elected", "report-submitted", "pledge-signed")
-    with running_demo(tmp_path, *options) as demo:
-        expected = [len(demo.feed(kind)) + 1 for kind in kinds]
-        for command in section.split("```")[1].strip().splitlines():
-            if command == "thidua event send draft.json":
-                wait_until(lambda: demo.feed("chair-elected"), "the election")
-            run(command, shlex.split(demo.after("try one event"))[1])
-        wait_until(lambda: [len(demo.feed(kind)) for kind in kinds] == expected, "the four events")
-
-
-@pytest.mark.long
 def test_the_manuals_program_publishes_and_reads_back(tmp_path):
-    program = re.search(
-        r"```python\n(.*?)```", PUBLISHING_PAGE.read_text(encoding="utf-8"), re.DOTALL
-    )[1]
+    program = re.search(r"```python\n(.*?)```", text(PYTHON_PAGE), re.DOTALL)[1]
     as_son_la = "THIDUA_SOURCE=/units/SLA THIDUA_KID=SLA/1 THIDUA_KEY_FILE=../keys/SLA.pem THIDUA_OUTBOX=sla"
     command = shlex.join(["python", "-c", program.replace("2021", "2020")])
     with running_demo(tmp_path, "--until", "136") as demo:

@@ -25,7 +25,7 @@ pytestmark = pytest.mark.system
 INBOX = Names().inbox("units")
 TYPE = "thidua.units.cluster-formed.v1"
 [REMEDY] = re.findall(
-    r"deploy/admin log (remove-strays.*)", text(ROOT / "docs" / "operate/monitoring.md")
+    r"deploy/admin log (remove-strays.*)", text(ROOT / "docs" / "operate/faults.md")
 )
 
 

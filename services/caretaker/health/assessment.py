@@ -102,7 +102,7 @@ _ROLLBACK_MESSAGE: Final = concat(
     ),
     "; ",
     both("xem", "see"),
-    " docs/operate/backups.md#returning-to-a-snapshot",
+    " docs/operate/recover.md#returning-to-a-snapshot",
 )
 _TASK_MESSAGES: Final = {
     "thidua_task_failing": both("tác vụ {0} lỗi liên tiếp", "the {0} task keeps failing"),

@@ -87,7 +87,7 @@ class NoIntactCopyError(StopError):
             "Hãy nêu bản sao khóa bằng --keys, hoặc bản sao lưu bằng --backup. Nếu không có:",
             "Name a copy of the keys with --keys, or a backup with --backup. If there is none:",
         )
-        + " docs/operate/monitoring.md, Damaged files"
+        + " docs/operate/recover.md, Damaged files"
     )
 
     def __init__(self, path: Path) -> None:

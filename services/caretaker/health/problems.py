@@ -45,8 +45,8 @@ _FREE_SPACE: Final = both(
 )
 REMEDIES: Final[dict[Kind, str]] = {
     "arrival-time": both(
-        "Nếu giờ của máy hiện đã đúng, hãy báo cơ quan chủ trì rằng các hạn trước thời điểm đó bị coi là đã qua; nếu sai từ một tuần trở lên, chạy log correct-clock. Xem docs/vi/van-hanh/theo-doi.md, mục Đồng hồ sai.",
-        "If the machine's time is right now, tell the authority that deadlines before then count as passed; for an error of a week or more, run log correct-clock. See docs/operate/monitoring.md, A wrong clock.",
+        "Nếu giờ của máy hiện đã đúng, hãy báo cơ quan chủ trì rằng các hạn trước thời điểm đó bị coi là đã qua; nếu sai từ một tuần trở lên, chạy log correct-clock. Xem docs/vi/van-hanh/su-co.md, mục Đồng hồ sai.",
+        "If the machine's time is right now, tell the authority that deadlines before then count as passed; for an error of a week or more, run log correct-clock. See docs/operate/faults.md, A wrong clock.",
     ),
     "backup": (
         both(
@@ -101,7 +101,7 @@ REMEDIES: Final[dict[Kind, str]] = {
             "Gọi điện hỏi cơ quan chủ trì có thực hiện thay đổi này không; nếu không, xem",
             "Ask the authority by telephone whether it made this change; if not, see",
         )
-        + " docs/vi/van-hanh/theo-doi.md, docs/operate/keys.md"
+        + " docs/vi/van-hanh/khoa.md, docs/operate/keys.md"
     ),
     "parked": both("Gửi lý do cho người phát triển.", "Send the reasons to the developers."),
     "process": _READ_LOG,

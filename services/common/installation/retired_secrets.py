@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 RETIRED_FILE: Final = "retired-secrets.json"
 TASK: Final = both(
-    "xem docs/vi/van-hanh/theo-doi.md, mục Có người nghỉ việc hoặc máy chủ bị lấy cắp",
+    "xem docs/vi/van-hanh/khoa.md, mục Có người nghỉ việc hoặc máy chủ bị lấy cắp",
     "see docs/operate/keys.md#somebody-left-or-the-server-was-stolen",
 )
 _PASSWORD_FILES: Final = ("redis_url_*", "*_password", "database_url*")

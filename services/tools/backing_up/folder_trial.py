@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 _SAMPLE: Final = b"thidua\n" * 1000
 _SAMPLE_PATH: Final = "files/sample"
 _MANUAL: Final = both(
-    "Xem docs/vi/van-hanh/khoi-phuc.md, mục Sao lưu lên NAS.",
+    "Xem docs/vi/van-hanh/sao-luu.md, mục Sao lưu lên NAS.",
     "See docs/operate/backups.md, A folder on other hardware.",
 )
 

@@ -248,7 +248,7 @@ def _list_steps(
         yield with_commands(text, f"thidua key register {line} --authority {record.authority}")
     if kids := ", ".join(remaining.root_kids):
         yield both(
-            f"Thay khóa gốc {kids}; xem docs/vi/van-hanh/theo-doi.md, mục Thay khóa gốc, hoặc Mất khóa gốc nếu không còn bản sao nào.",
+            f"Thay khóa gốc {kids}; xem docs/vi/van-hanh/khoa.md, mục Thay khóa gốc, hoặc Mất khóa gốc nếu không còn bản sao nào.",
             f"Replace the root key {kids}; see docs/operate/keys.md, Replacing the root key, or A lost root key if no copy is left.",
         )
     if kids := ", ".join(remaining.door_kids):

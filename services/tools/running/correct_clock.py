@@ -29,8 +29,8 @@ class ClockNotCorrectedError(RejectError):
     """The clock correction was refused."""
 
     remedy = both(
-        "Sổ vẫn giữ các thời điểm nhận như cũ. Xem docs/vi/van-hanh/theo-doi.md, mục Đồng hồ sai.",
-        "The log's arrival times are unchanged. See docs/operate/monitoring.md, A wrong clock.",
+        "Sổ vẫn giữ các thời điểm nhận như cũ. Xem docs/vi/van-hanh/su-co.md, mục Đồng hồ sai.",
+        "The log's arrival times are unchanged. See docs/operate/faults.md, A wrong clock.",
     )
 
     def __init__(self, reply: Reply) -> None:

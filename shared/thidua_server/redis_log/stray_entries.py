@@ -29,8 +29,8 @@ class StrayEntryError(StopError):
     """An inbox has a stray entry. Judging it could record what the door has never checked."""
 
     remedy = both(
-        "Chạy lệnh vận hành log remove-strays --yes, rồi khởi động lại dịch vụ này; xem docs/vi/van-hanh/theo-doi.md.",
-        "Run the operator command log remove-strays --yes, then restart this service; see docs/operate/monitoring.md.",
+        "Chạy lệnh vận hành log remove-strays --yes, rồi khởi động lại dịch vụ này; xem docs/vi/van-hanh/su-co.md.",
+        "Run the operator command log remove-strays --yes, then restart this service; see docs/operate/faults.md.",
     )
 
     def __init__(self, stream_id: str) -> None:

@@ -61,7 +61,7 @@ class StoreFault(Enum):
     TABLES = (
         both(
             "thiếu bảng số liệu; nếu projector đã chạy, hãy dựng lại theo docs/vi/van-hanh/khoi-phuc.md",
-            "tables are missing; if the projector has started, rebuild the read models (docs/operate/backups.md, When data is lost, step 3)",
+            "tables are missing; if the projector has started, rebuild the read models (docs/operate/recover.md, Rebuilding the read models)",
         ),
         both("Các bảng này được dựng lại từ sổ.", "These tables are rebuilt from the log."),
     )

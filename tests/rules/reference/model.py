@@ -1,7 +1,7 @@
 """
 The reference model: the ranking, votes, elections and rewards that follow from a year's facts.
 
-It is written from ``docs/rules/overview.md`` and imports nothing from the product. It knows no events, so the order in which
+It is written from ``docs/rules/`` and imports nothing from the product. It knows no events, so the order in which
 the facts were entered, who entered them and how often they were corrected cannot matter to it.
 """
 

@@ -34,9 +34,7 @@ def surviving(client, cursor):
 def manuals_follower():
     names = {"thidua": thidua}
     [block] = [
-        one
-        for one in python_blocks("docs/integrate/first-event.md")
-        if "def collect_reports" in one
+        one for one in python_blocks("docs/integrate/python.md") if "def collect_reports" in one
     ]
     exec(block, names)
     return names["collect_reports"]

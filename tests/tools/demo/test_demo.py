@@ -69,7 +69,7 @@ def test_where_a_year_cannot_be_stopped_its_days_and_lines_are_named(until: str)
 
 
 def test_the_manual_stops_the_demo_before_the_last_vote() -> None:
-    page = (SEED.parents[3] / "docs" / "integrate/first-event.md").read_text(encoding="utf-8")
+    page = (SEED.parents[3] / "docs" / "start/four-events.md").read_text(encoding="utf-8")
     [until] = re.findall(r"--until (\d+)(?![\d-])", page)
     vote = split_scenario_at_day_or_line(YEAR, until)
     voters = [line.publisher for line in vote[0].lines if ".vote-cast." in line.type]

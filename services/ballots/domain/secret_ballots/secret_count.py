@@ -35,7 +35,7 @@ def close_secret_ballot(
     Return the derived events that close a secret ballot and publish the encrypted sum of its counted votes.
 
     If too few members voted, the ballot is voided without decryption, because a small tally would reveal
-    individual votes (rule I6 in ``docs/rules/overview.md``).
+    individual votes (rule I6 in ``docs/rules/secret-ballots.md``).
     """
     events: list[EventData] = [b.BallotClosed(ballot=ballot.name, reason=reason)]
     voted = count_participants(ballot)

@@ -51,7 +51,7 @@ def decide_credential_registered(data: s.CredentialRegistered, context: EventCon
     Validate the registration of a member's credential for a secret ballot.
 
     The member must prove that it holds the credential's private key. Registration ends when the ballot opens,
-    because the voters must be fixed before the first vote (rule I2 in ``docs/rules/overview.md``).
+    because the voters must be fixed before the first vote (rule I2 in ``docs/rules/secret-ballots.md``).
     """
     cycle = context.cycle
     election = cycle.elections.get(data.ballot)
@@ -88,7 +88,7 @@ def open_election(
     The argument *opened* is the result of the checks common to all voting modes. The ballot must match its
     draft, and every trustee must have passed a test decryption. Enough credentials must be registered to keep
     votes secret. If the voters, the number of winners or the round have changed since the election was
-    defined, a new draft is required (rule I2 in ``docs/rules/overview.md``).
+    defined, a new draft is required (rule I2 in ``docs/rules/secret-ballots.md``).
     """
     follows = () if isinstance(opened, Refused) else opened.follows
     frozen = next(
@@ -140,7 +140,7 @@ def decide_secret_vote_cast(data: s.SecretVoteCast, context: EventContext) -> Ju
     Validate an encrypted vote: its proofs must verify, and it must use the member's own credential.
 
     Each member's votes must be numbered consecutively. Depending on the rulebook, either the member's last
-    vote counts or only its first is accepted (rules I8 and I1 in ``docs/rules/overview.md``).
+    vote counts or only its first is accepted (rules I8 and I1 in ``docs/rules/secret-ballots.md``).
     """
     cycle = context.cycle
     ballot, election = cycle.ballots.get(data.ballot), cycle.elections.get(data.ballot)

@@ -170,7 +170,7 @@ def decide_partially_decrypted(
 
     Once enough trustees have sent their parts, the event with the result is generated too. Each trustee sends
     one part. To keep individual votes secret, a part is refused while the ballot is open and after the result
-    is published (rules I4 and I5 in ``docs/rules/overview.md``).
+    is published (rules I4 and I5 in ``docs/rules/secret-ballots.md``).
     """
     fixed, encrypted = election.fixed, election.tally
     if fixed is None or encrypted is None:

@@ -66,7 +66,7 @@ def decide_slips_issued(
     Validate the handing out of paper ballot slips.
 
     Each slip goes to a different attending member on the voter roll. The prepared slips must equal the issued
-    plus the unused ones (rule P1 in ``docs/rules/overview.md``).
+    plus the unused ones (rule P1 in ``docs/rules/ballots.md``).
     """
     if ballot.issued is not None:
         return Refused(Code.ALREADY_DONE, {"what": Phrase.SLIPS_OF(ballot.name)})
@@ -123,7 +123,7 @@ def check_count_totals(data: BallotCount, ballot: Ballot, issued: int) -> Refuse
     Check that the totals of a count add up, given the number of slips *issued*.
 
     Return a refusal for the first wrong total, or ``None`` if all are right. For example, the returned slips
-    must equal the valid plus the invalid ones (rules P1 to P3 in ``docs/rules/overview.md``).
+    must equal the valid plus the invalid ones (rules P1 to P3 in ``docs/rules/ballots.md``).
     """
     invalid = sum(data.invalid.values())
     if data.issued != issued:
@@ -180,7 +180,7 @@ def decide_count_signed(
     Validate a counting board member's signature on a count of paper ballots.
 
     A count can be signed only if other counters have recorded the same figures. The ballot concludes once a
-    majority of the board, including its head, has signed (rules P4 and P5 in ``docs/rules/overview.md``).
+    majority of the board, including its head, has signed (rules P4 and P5 in ``docs/rules/ballots.md``).
     """
     if refusal := _check_board_member_and_count_exist(data, context.event, ballot, conference):
         return refusal

@@ -22,7 +22,7 @@ class HostsNotReadyError(RejectError):
     """The installation lacks something that it needs before it can run on several hosts."""
 
     remedy = both(
-        "Khởi động một máy có điểm chốt trước, rồi chép deploy/secrets sang các máy khác: docs/vi/van-hanh/khoi-phuc.md.",
+        "Khởi động một máy có điểm chốt trước, rồi chép deploy/secrets sang các máy khác: docs/vi/van-hanh/sao-luu.md.",
         "Start one machine with a commit point first, then copy deploy/secrets to the other hosts: docs/operate/failover.md.",
     )
 

@@ -100,7 +100,7 @@ SIGNATURE_ROOTS: Final = (
 )
 
 WEBHOOKS: Final = (
-    "# The receivers of webhooks, one [endpoints.NAME] table each; see docs/operate/mail.md.\n"
+    "# The receivers of webhooks, one [endpoints.NAME] table each; see docs/integrate/receive.md.\n"
 )
 
 ALERTS: Final = (

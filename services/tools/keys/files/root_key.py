@@ -40,7 +40,7 @@ class RootKeyAbsentError(KeyFileError):
     """The root key is not on the machine, which is how the manual says to keep it."""
 
     remedy = both(
-        "Hãy thêm --root-key (với lệnh vault: --key-file) và thư mục bản sao khóa có khóa gốc; chỉ tạo khóa mới khi đã mất mọi bản sao. Xem docs/vi/van-hanh/khoi-phuc.md, mục Dùng lại khóa gốc.",
+        "Hãy thêm --root-key (với lệnh vault: --key-file) và thư mục bản sao khóa có khóa gốc; chỉ tạo khóa mới khi đã mất mọi bản sao. Xem docs/vi/van-hanh/sao-luu.md, mục Dùng lại khóa gốc.",
         "Add --root-key (for the vault: --key-file) with the folder of a copy of the keys that has it; create a new key only if every copy is lost. "
         "See docs/operate/backups.md, Using the root key again.",
     )

@@ -41,7 +41,7 @@ class NoKeysError(RejectError):
     """The given folder is no copy of the keys."""
 
     remedy = both(
-        "Hãy nêu thư mục do backups copy-keys tạo. Nếu không còn bản sao khóa nào, vẫn tiếp tục được sổ: xem docs/vi/van-hanh/theo-doi.md, mục Mất hết khóa của máy chủ.",
+        "Hãy nêu thư mục do backups copy-keys tạo. Nếu không còn bản sao khóa nào, vẫn tiếp tục được sổ: xem docs/vi/van-hanh/khoa.md, mục Mất hết khóa của máy chủ.",
         "Name the folder that backups copy-keys made. If no copy of the keys is left, the log can still be continued: see docs/operate/keys.md#all-the-servers-keys-are-lost.",
     )
 

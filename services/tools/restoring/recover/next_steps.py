@@ -74,7 +74,7 @@ def describe_next_steps(
     if outcome.may_have_lost:
         yield both(
             "Chi tiết: docs/vi/van-hanh/khoi-phuc.md, mục Sau khi khôi phục.",
-            "Details: docs/operate/backups.md, After a restore.",
+            "Details: docs/operate/recover.md, After a restore.",
         )
 
 
@@ -180,6 +180,6 @@ def _afterwards(site: Site, outcome: Outcome, surroundings: Surroundings) -> Ite
             "Make it start at boot: docs/operate/one-machine.md, Start at boot.",
         )
     yield both(
-        "Nếu máy cũ bị lấy cắp, phải thay mọi khóa: docs/vi/van-hanh/theo-doi.md, mục Có người nghỉ việc hoặc máy chủ bị lấy cắp.",
+        "Nếu máy cũ bị lấy cắp, phải thay mọi khóa: docs/vi/van-hanh/khoa.md, mục Có người nghỉ việc hoặc máy chủ bị lấy cắp.",
         "If the old machine was stolen, replace every key: docs/operate/keys.md#somebody-left-or-the-server-was-stolen",
     )

@@ -44,7 +44,7 @@ class InstalledError(RejectError):
 
     remedy = both(
         "Chưa đổi gì. Muốn thử bản sao lưu, dùng --rehearse. Muốn bỏ sổ này, xem docs/vi/van-hanh/khoi-phuc.md, mục Làm trống bản cài đặt.",
-        "Nothing was changed. To test a backup, use --rehearse. To give up this log, see docs/operate/backups.md, Emptying an installation.",
+        "Nothing was changed. To test a backup, use --rehearse. To give up this log, see docs/operate/recover.md, Emptying an installation.",
     )
 
     def __init__(self, archive: Path, why: str) -> None:

@@ -34,7 +34,7 @@ class EntriesLostError(StopError):
 
     remedy = both(
         "Tìm bản sao lưu mới hơn, hoặc bản lưu trữ do các tỉnh giữ (docs/vi/van-hanh/khoi-phuc.md). Không còn bản nào: --accept-loss.",
-        "Find a newer backup, or a province's copy of the archive (docs/operate/backups.md). If there is none, use --accept-loss.",
+        "Find a newer backup, or a province's copy of the archive (docs/operate/recover.md). If there is none, use --accept-loss.",
     )
 
     def __init__(self, ours: int, seen: Mapping[str, int]) -> None:

@@ -84,7 +84,7 @@ class Served:
             )
         wait_until(
             lambda: (
-                re.search("Ctrl-C|do not share it", self.output())
+                re.search("Ctrl-C|do not share it|đừng gửi cho người khác", self.output())
                 or self.process.poll() is not None
             ),
             self.output,
