@@ -18,7 +18,6 @@ PAGES = (
     "docs/integrate/first-event.md",
     "docs/integrate/files.md",
     "docs/integrate/authority.md",
-    "docs/start/four-events.md",
 )
 MISTAKES = {
     "event_name": ("events.VoteCast", "events.VoteCasted"),
