@@ -10,7 +10,7 @@ import globals from "globals";
 const read = (name) => readFileSync(new URL(name, import.meta.url), "utf8");
 const { browserslist } = JSON.parse(read("package.json"));
 const OLDER_SCRIPTS = read("older-scripts.txt").split("\n").filter((line) => line && !line.startsWith("#"));
-const BROWSER_SCRIPTS = ["services/**/*.js", "shared/thidua/browser/*.js", "shared/verifiers/{core,page}/*.mjs"];
+const BROWSER_SCRIPTS = ["services/**/*.js", "shared/thidua_server/browser/*.js", "shared/verifiers/{core,page}/*.mjs"];
 
 /** Methods of DOM objects, which eslint-plugin-compat misses because it cannot infer an object's type. */
 const NEWER_METHODS = [
