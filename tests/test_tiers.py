@@ -20,7 +20,9 @@ def subjects_of_everyday_tests():
 
 
 def test_every_feature_command_group_and_verifier_has_an_everyday_test():
-    features = {path.name for path in (ROOT / "services/portal/features").glob("[a-z]*")}
+    portal = ROOT / "services/portal"
+    folders = (path.parent.relative_to(portal) for path in portal.rglob("routes.py"))
+    features = {folder.as_posix().removeprefix("features/").partition("/")[0] for folder in folders}
     groups = {
         words.rpartition(" ")[0]
         for words in commands()

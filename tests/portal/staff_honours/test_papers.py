@@ -64,7 +64,7 @@ async def test_the_reprint_of_a_corrected_decision_says_so(clerk):
     assert "đã được đính chính ngày" in words_of(await clerk.download("quyet-dinh.docx"))
 
 
-@pytest.mark.everyday("honours")
+@pytest.mark.everyday("staff_honours")
 async def test_a_decision_speaks_only_of_the_awards_and_recipients_that_it_has(clerk):
     await clerk.open(to_xlsx(ONE_PERSON), DETAILS)
     text = words_of(await clerk.download("quyet-dinh.docx"))

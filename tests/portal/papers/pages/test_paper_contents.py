@@ -108,7 +108,7 @@ async def test_a_half_year_report_has_no_result_of_the_autumn(tmp_path: Path, vi
     assert ["87,5 nghìn lượt" in one for one in reports] == [False, True, True]
 
 
-@pytest.mark.everyday("documents")
+@pytest.mark.everyday("papers")
 async def test_criteria_stand_in_the_order_of_the_scoring_table_and_not_of_the_alphabet(
     tmp_path: Path, visit: Visit
 ) -> None:
