@@ -21,8 +21,8 @@ def subjects_of_everyday_tests():
 
 def test_every_feature_command_group_and_verifier_has_an_everyday_test():
     portal = ROOT / "services/portal"
-    folders = (path.parent.relative_to(portal) for path in portal.rglob("routes.py"))
-    features = {folder.as_posix().removeprefix("features/").partition("/")[0] for folder in folders}
+    packages = (*portal.glob("features/*/__init__.py"), *portal.glob("*/__init__.py"))
+    features = {package.parent.name for package in packages} - {"core", "features"}
     groups = {
         words.rpartition(" ")[0]
         for words in commands()

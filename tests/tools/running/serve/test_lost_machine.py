@@ -42,7 +42,7 @@ app()
 PAUSING_TASK = """
 import os, signal, sys
 from services.caretaker.backups import create
-from services.caretaker import backup_tasks
+from services.caretaker.backups.schedule import backup_tasks
 
 copy = create.copy_archive_files
 
@@ -56,7 +56,7 @@ sys.exit(backup_tasks.main())
 """
 """The real task, which stops in the middle of an extra backup. That moment is too short to catch from outside."""
 PAUSING_CARETAKER = f"""
-from services.caretaker import task_process
+from services.caretaker.backups.schedule import task_process
 
 task_process.TASK_COMMAND = {(sys.executable, "-c", PAUSING_TASK)!r}
 {QUICK_CARETAKER}
