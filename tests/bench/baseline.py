@@ -6,6 +6,8 @@ import json
 import os
 import subprocess
 import sys
+import tomllib
+from configparser import ConfigParser
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
@@ -75,15 +77,38 @@ class PreparedLog:
     activations: list[Signed]
 
 
+def _write_metadata(package: Path) -> None:
+    """Put a package's own entry points before the installed ones, which name today's modules."""
+    project = tomllib.loads((package / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    name, version = project["name"], project["version"]
+    info = package / f"{name.replace('-', '_')}-{version}.dist-info"
+    info.mkdir()
+    (info / "METADATA").write_text(f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n")
+    entry_points = ConfigParser()
+    entry_points.read_dict(project.get("entry-points", {}))
+    with (info / "entry_points.txt").open("w") as file:
+        entry_points.write(file)
+
+
 class Baseline:
     """The source of a *release*, extracted into *folder*. It runs with this interpreter and its libraries."""
 
     def __init__(self, folder: Path, release: str) -> None:
         self.folder = folder.resolve()
         folder.mkdir(parents=True)
-        command = ["git", "archive", COMMITS[release], "services", "shared", "tests"]
+        command = [
+            "git",
+            "archive",
+            COMMITS[release],
+            "services",
+            "shared",
+            "tests",
+            "pyproject.toml",
+        ]
         source = subprocess.run(command, cwd=_REPOSITORY, stdout=subprocess.PIPE, check=True)
         subprocess.run(["tar", "-x"], cwd=folder, input=source.stdout, check=True)
+        for package in (folder, folder / "shared"):
+            _write_metadata(package)
 
     def spawn(self, name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
         """Start a Python command that imports the baseline's packages instead of the installed ones."""
