@@ -1,5 +1,6 @@
-# The first run of any target creates the Python environment in .venv. It needs Python >= 3.11 with venv.
-PYTHON ?= python3
+# The first run of any target creates the Python environment in .venv. It needs Python >= 3.15 with venv.
+PYTHON ?= $(if $(shell command -v python3.15),python3.15,python3)
+IS_SUPPORTED := -c 'import sys; sys.exit(sys.version_info < (3, 15))'
 VENV ?= .venv
 BIN := $(VENV)/bin
 ARGS ?=
@@ -72,10 +73,11 @@ help:
 	@echo "make clean            remove the environment and tool caches"
 
 $(STAMP): $(LOCK) requirements/make.lock pyproject.toml shared/pyproject.toml
-	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { \
-	  echo "Cần Python ≥ 3.11 / Python >= 3.11 is needed: make PYTHON=python3.11" >&2; exit 1; }
+	@$(PYTHON) $(IS_SUPPORTED) || { \
+	  echo "Cần Python ≥ 3.15 / Python >= 3.15 is needed: make PYTHON=/path/to/python3.15" >&2; exit 1; }
 	@echo "Chuẩn bị môi trường Python trong $(VENV), lần đầu mất vài phút / creating the Python environment; the first run takes a few minutes" >&2
-	@$(BIN)/python -m pip --version >/dev/null 2>&1 || $(PYTHON) -m venv --clear $(VENV) 1>&2
+	@# An earlier release may have made the environment with an older Python.
+	@{ $(BIN)/python $(IS_SUPPORTED) && $(BIN)/python -m pip --version; } >/dev/null 2>&1 || $(PYTHON) -m venv --clear $(VENV) 1>&2
 	@$(BIN)/python -m pip install -qq --disable-pip-version-check --require-hashes -r requirements/make.lock 1>&2
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --require-hashes -r $(LOCK) 1>&2
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps --no-build-isolation --compile-bytecode -e shared -e . 1>&2
@@ -222,7 +224,7 @@ wheels: $(STAMP)
 
 lock: $(STAMP)
 	@for name in run dev make; do \
-	  $(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --python-version 3.11 \
+	  $(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --python-version 3.15 $(ARGS) \
 	    requirements/$$name.in -o requirements/$$name.lock || exit 1; \
 	done
 

@@ -1,6 +1,6 @@
 # One image for all services, and one for the TLS proxy. The base is the only image pulled from a registry, so both
 # can be built wherever it is available.
-ARG BASE=python:3.13-slim
+ARG BASE=python:3.15-slim
 # Values for the images' labels; the version matches pyproject.toml.
 ARG VERSION=0.14.0.dev0 SOURCE="" LICENCE=NOASSERTION
 

@@ -224,7 +224,7 @@ services:
       context: ..
       dockerfile: deploy/Dockerfile
       target: thidua
-      args: &built {BASE: "${PYTHON_IMAGE:-python:3.13-slim}", SOURCE: "${IMAGE_SOURCE:-}", LICENCE: "${IMAGE_LICENCE:-NOASSERTION}"}
+      args: &built {BASE: "${PYTHON_IMAGE:-python:3.15-slim}", SOURCE: "${IMAGE_SOURCE:-}", LICENCE: "${IMAGE_LICENCE:-NOASSERTION}"}
     # The services must not start on a log that has lost entries. Other commands in this container repair such a log.
     entrypoint: [sh, -ec, '[ "$$2" != set-up ] || python -m services check-log; exec thidua "$$@"', init]
     command: [log, set-up, --home, /founding, --host, 0.0.0.0, --port, "8000", --public-url, "http://127.0.0.1:${PAGES_PORT:-8080}"]

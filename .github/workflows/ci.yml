@@ -23,9 +23,15 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 26
       - run: make check check-scripts
 
-  # Nothing is installed first, because the README promises that these need only Python.
+  # No package is installed first, because the README promises that these need only Python.
   quick:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -35,6 +41,9 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version-file: .python-version
       - run: make test
       - run: .ci/demo
 
@@ -55,9 +64,9 @@ jobs:
             arguments: --short
             # It creates network namespaces.
             options: --privileged
-    # These suites need Debian's packages, among them its Chromium and Redis 7.0.
+    # These suites need Debian's packages, among them its Chromium.
     container:
-      image: node:20-bookworm
+      image: node:26-trixie
       # The crash tests leave orphaned processes for init to collect.
       options: --init --shm-size 1g ${{ matrix.options }}
     env:
@@ -66,6 +75,9 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version-file: .python-version
       - name: Trust the checkout, which another user owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install
@@ -78,5 +90,8 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version-file: .python-version
       - run: make test-containers
       - run: make test-deploy ARGS=--short

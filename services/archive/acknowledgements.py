@@ -61,6 +61,6 @@ def acknowledge(folder: Path, finding: Finding, reason: str, at: str) -> None:
 def _read_acknowledgements(folder: Path) -> list[dict[str, Any]]:
     try:
         return list(json.loads((folder / FILE).read_bytes()))
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         # The finding is reported again, which is better than failing every page that reads this.
         return []

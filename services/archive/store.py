@@ -254,7 +254,7 @@ class Archive(SealedLog):
                     self._sign_checkpoint(writer)
                 if fault is None:
                     self._state.save(self._authentic, self._status.root)
-            except (OSError, ArchiveFaultError, ArchiveUnreadableError):
+            except OSError, ArchiveFaultError, ArchiveUnreadableError:
                 # Memory and disk may differ now: reload the state from disk.
                 self._load_from_disk()
                 raise

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import threading
-from typing import TYPE_CHECKING, Final, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Hashable, Iterable
 
-ItemT = TypeVar("ItemT")
 
 LONGEST_PAUSE_MS: Final = 600_000
 
@@ -21,7 +20,7 @@ class _Failure(NamedTuple):
     reason: str
 
 
-class FailingItems(Generic[ItemT]):
+class FailingItems[ItemT]:
     """The items of a queue whose last attempt failed. They are kept in memory only, because a restart finds them again."""
 
     def __init__(self, key: Callable[[ItemT], Hashable]) -> None:

@@ -70,7 +70,7 @@ class ParserRunner:
     @overload
     def run(
         self,
-        parser: Callable[..., Generator[T, None, None]],
+        parser: Callable[..., Generator[T]],
         *args: Any,
         file: IO[bytes] | None = None,
     ) -> T: ...
@@ -138,7 +138,7 @@ class ParserRunner:
                         self.close()
                     return result
                 result = value
-        except (EOFError, OSError):
+        except EOFError, OSError:
             # Libraries written in Rust abort when an allocation fails, and the kernel may kill the process.
             limit: Limit = "time" if process.wait() == -signal.SIGXCPU else "memory"
             raise ParserLimitError(limit, result) from None
@@ -217,7 +217,7 @@ def _main() -> None:
     connection = Connection(sys.stdin.fileno())
     try:
         resource.setrlimit(resource.RLIMIT_DATA, (memory_bytes, memory_bytes))
-    except (ValueError, OSError):
+    except ValueError, OSError:
         # macOS refuses this limit. Those of the file's size and of time still apply.
         connection.send(("unlimited", None))
     while True:

@@ -9,7 +9,7 @@ only after it has been stored.
 from __future__ import annotations
 
 from contextlib import nullcontext, suppress
-from typing import TYPE_CHECKING, Final, Literal, TypeVar
+from typing import TYPE_CHECKING, Final, Literal
 
 import structlog
 from redis.exceptions import RedisError
@@ -54,7 +54,6 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-T = TypeVar("T")
 ANONYMOUS: Final = ClientCredentials()
 
 
@@ -400,5 +399,5 @@ class Door:
         return await self.log_reader.event_outcome(event_hash) or pending_response(event_hash)
 
 
-def _results_in_request_order(results: dict[int, T]) -> list[T]:
+def _results_in_request_order[T](results: dict[int, T]) -> list[T]:
     return [results[index] for index in range(len(results))]

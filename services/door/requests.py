@@ -46,7 +46,7 @@ async def read_body(request: Request, limit: int, seconds: float) -> bytes:
             async for chunk in request.stream():
                 body += chunk
                 _check_size(len(body), limit)
-    except (TimeoutError, ClientDisconnect):
+    except TimeoutError, ClientDisconnect:
         raise NotAdmittedError(Code.REQUEST_TOO_SLOW, {"seconds": f"{seconds:g}"}) from None
     return bytes(body)
 
@@ -74,7 +74,7 @@ def read_tokens(body: bytes, limit: int) -> tuple[list[bytes], bool]:
         return [body], False
     try:
         document = json.loads(body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise _invalid_body_error(Code.JSON_INVALID, limit, Shape.NO_JSON) from None
     batch = isinstance(document, list)
     tokens = document if batch else [document]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from services.common.access.credentials import CURRENT
 from services.common.access.readers import check_client_token, check_unit_active
@@ -23,10 +23,8 @@ if TYPE_CHECKING:
     from thidua.clock import WallClock
     from thidua.deciding.registry import Key
 
-S = TypeVar("S", UploadStatement, DownloadStatement, RequestStatement)
 
-
-async def verify_signed_request(
+async def verify_signed_request[S: (UploadStatement, DownloadStatement, RequestStatement)](
     door: Door, clock: WallClock, header: str | None, kind: type[S]
 ) -> tuple[S, Key]:
     """

@@ -100,7 +100,7 @@ def _open_json_envelope(envelope: bytes) -> tuple[bytes, bytes]:
         raise _too_large_error(Shape.BYTES(len(envelope)), limit)
     try:
         document = json.loads(envelope)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise _malformed_error(Shape.DAMAGED_ENVELOPE) from None
     if not isinstance(document.get("data"), str):
         raise _malformed_error(Shape.OBJECT_THAT_IS_NOT_SIGNED)

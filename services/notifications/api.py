@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import secrets
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 
 from fastapi import APIRouter, Depends, Request
 from pydantic import BaseModel, ConfigDict, ValidationError
@@ -44,7 +44,6 @@ if TYPE_CHECKING:
 PATH: Final = "/v1/notifications"
 _MAX_BODY_BYTES: Final = 2000
 _BODY_SECONDS: Final = 20
-M = TypeVar("M", bound=BaseModel)
 
 
 class _NewAddress(BaseModel):
@@ -84,7 +83,7 @@ async def read_body(request: Request) -> bytes:
                         "expected": Shape.BYTES_OR_FEWER(_MAX_BODY_BYTES),
                     }
                     raise RequestRefusedError(Code.TOO_LARGE, facts)
-    except (TimeoutError, ClientDisconnect):
+    except TimeoutError, ClientDisconnect:
         raise RequestRefusedError(Code.REQUEST_TOO_SLOW, {"seconds": _BODY_SECONDS}) from None
     return body
 
@@ -210,7 +209,7 @@ def _address_to_json(address: Address, added_by_name: str) -> dict[str, str]:
     }
 
 
-def _parse_request_body(model: type[M], body: bytes) -> M:
+def _parse_request_body[M: BaseModel](model: type[M], body: bytes) -> M:
     try:
         return model.model_validate_json(body)
     except ValidationError as error:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ssl
 import tomllib
 from pathlib import Path
-from typing import Annotated, Final, Literal, Self, TypeVar
+from typing import Annotated, Final, Literal, Self
 
 from pydantic import (
     BaseModel,
@@ -28,7 +28,6 @@ from thidua.errors import SettingsError
 from thidua.language import both, concat
 
 _CODE: Final = "[A-Z0-9][A-Z0-9-]{1,15}"
-_Model = TypeVar("_Model", bound=BaseModel)
 ReceiverName = Annotated[str, StringConstraints(pattern=r"^[a-z0-9-]{1,40}$")]
 
 
@@ -112,7 +111,7 @@ class NotificationSettings(ArchiveReaderSettings):
         if (start := self.notification_roots.find("-----BEGIN")) >= 0:
             try:
                 context.load_verify_locations(cadata=self.notification_roots[start:])
-            except (ssl.SSLError, TypeError):
+            except ssl.SSLError, TypeError:
                 fault = both("cần chứng thư dạng PEM", "expected PEM certificates")
                 raise SettingsError("THIDUA_NOTIFICATION_ROOTS", fault) from None
         return context
@@ -132,7 +131,7 @@ class NotificationSettings(ArchiveReaderSettings):
         return parse_toml_setting("THIDUA_WEBHOOKS", self.webhooks, _WebhookFile).endpoints
 
 
-def parse_toml_setting(name: str, text: SecretStr, model: type[_Model]) -> _Model:
+def parse_toml_setting[Model: BaseModel](name: str, text: SecretStr, model: type[Model]) -> Model:
     """Parse the TOML in the setting *name*; raise :class:`SettingsError` without quoting a value."""
     try:
         return model.model_validate(tomllib.loads(text.get_secret_value().removeprefix("\ufeff")))

@@ -63,7 +63,7 @@ class ReadModelMetrics(Figures):
                 self._signing_keys.labels(key_label(spki)).set(1)
             owners = Counter(owner for _, owner, _ in active if owner.startswith("/authorities/"))
             self._single_keys.set([*owners.values()].count(1))
-        except (SQLAlchemyError, NoReadModelsError):
+        except SQLAlchemyError, NoReadModelsError:
             self._database_up.set(0)
         else:
             self._database_up.set(1)

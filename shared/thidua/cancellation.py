@@ -15,9 +15,7 @@ async def cancel_until_done(tasks: Collection[asyncio.Task[Any]]) -> None:
     """
     Cancel *tasks* repeatedly until all have finished.
 
-    One cancellation is not enough. Before Python 3.12, ``asyncio.wait_for`` swallows a cancellation that
-    arrives in the same loop iteration in which the awaitable completes (python/cpython#86296), and the Redis
-    client uses it for every command.
+    One cancellation is not enough, because a subscriber's handler or a library may swallow it.
     """
     while running := [task for task in tasks if not task.done()]:
         for task in running:

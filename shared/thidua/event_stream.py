@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 from faststream.redis import RedisBroker, StreamSub
 from pydantic import ValidationError
@@ -18,7 +18,6 @@ from thidua.log import Names
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterator
 
-ResultT = TypeVar("ResultT")
 
 _CONSUMER: Final = "main"
 _MOST_PENDING: Final = 1000
@@ -106,7 +105,7 @@ class EventStream:
             await client.xack(self._key, self._group, *(one["message_id"] for one in pending))
 
 
-async def _bounded(call: Awaitable[ResultT]) -> ResultT:
+async def _bounded[ResultT](call: Awaitable[ResultT]) -> ResultT:
     """Return the result of a call to Redis, or raise the client's ``TimeoutError``."""
     # asyncio.timeout cancels only once, and the Redis client can lose a cancellation.
     task = asyncio.ensure_future(call)

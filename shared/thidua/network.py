@@ -6,19 +6,18 @@ import ssl
 from collections.abc import Iterator
 from contextlib import suppress
 from ipaddress import ip_address, ip_network
-from typing import Final, Generic, TypeVar
+from typing import Final
 from urllib.request import getproxies, proxy_bypass
 
 import httpx
 
 from thidua.language import both, concat
 
-_Transport = TypeVar("_Transport", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
 # OpenSSL's X509_V_ERR codes, for which the ssl module has no names.
 _OUTSIDE_VALIDITY: Final = (9, 10)
 _OTHER_HOST: Final = (62, 64)
 _MALFORMED_CHAIN: Final = (32, *range(78, 95))
-"""OpenSSL's codes for missing or wrong extensions. Python refuses most of them only from 3.13 on."""
+"""OpenSSL's codes for missing or wrong extensions."""
 _CA_EXTENSIONS: Final = (
     "-addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,cRLSign"
 )
@@ -116,20 +115,20 @@ def _certificate_message(error: ssl.SSLCertVerificationError) -> str:
     return concat(untrusted, f" ({error.verify_message}). ", remedy)
 
 
-class _Routes(Generic[_Transport]):
+class _Routes[T: (httpx.HTTPTransport, httpx.AsyncHTTPTransport)]:
     """One transport for each proxy in use. Each is made on first use, so an unused proxy setting cannot fail."""
 
-    def __init__(self, kind: type[_Transport], verify: ssl.SSLContext | bool) -> None:
-        self._kind: type[_Transport] = kind
+    def __init__(self, kind: type[T], verify: ssl.SSLContext | bool) -> None:
+        self._kind: type[T] = kind
         self._verify = httpx.create_ssl_context(verify)
-        self.opened: dict[str | None, _Transport] = {}
+        self.opened: dict[str | None, T] = {}
 
-    def select(self, request: httpx.Request) -> _Transport:
+    def select(self, request: httpx.Request) -> T:
         proxy = proxy_for(request.url)
         if proxy not in self.opened:
             try:
                 self.opened.setdefault(proxy, self._kind(self._verify, proxy=proxy))
-            except (ImportError, ValueError, httpx.InvalidURL):
+            except ImportError, ValueError, httpx.InvalidURL:
                 # The setting may contain a password.
                 message = concat(
                     "HTTPS_PROXY, HTTP_PROXY, ALL_PROXY: ",

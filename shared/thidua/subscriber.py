@@ -148,9 +148,9 @@ class _Delivery:
             try:
                 # In a task of its own, so that no cancellation by the handler reaches this one.
                 await asyncio.create_task(self._follow(stream))
-            except (GroupLostError, HistoryLostError, FeedRequestError):
+            except GroupLostError, HistoryLostError, FeedRequestError:
                 raise
-            except (Exception, asyncio.CancelledError):  # noqa: BLE001 - a handler may raise anything
+            except Exception, asyncio.CancelledError:  # noqa: BLE001 - a handler may raise anything
                 if _is_being_cancelled():
                     raise asyncio.CancelledError from None
                 pause = next(self._pauses)

@@ -7,15 +7,13 @@ import threading
 from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import copy_context
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-ResultT = TypeVar("ResultT")
 
-
-def settle(outcome: Future[ResultT], function: Callable[[], ResultT]) -> None:
+def settle[ResultT](outcome: Future[ResultT], function: Callable[[], ResultT]) -> None:
     """Call *function*, and put its result or its error into *outcome*."""
     try:
         outcome.set_result(function())
@@ -23,7 +21,7 @@ def settle(outcome: Future[ResultT], function: Callable[[], ResultT]) -> None:
         outcome.set_exception(error)
 
 
-def start_in_thread(function: Callable[[], ResultT]) -> Future[ResultT]:
+def start_in_thread[ResultT](function: Callable[[], ResultT]) -> Future[ResultT]:
     """Call *function* in a new thread, with a copy of the caller's context variables."""
     outcome: Future[ResultT] = Future()
     arguments = (settle, outcome, function)
@@ -31,7 +29,7 @@ def start_in_thread(function: Callable[[], ResultT]) -> Future[ResultT]:
     return outcome
 
 
-async def wait_for_thread(outcome: Future[ResultT]) -> ResultT:
+async def wait_for_thread[ResultT](outcome: Future[ResultT]) -> ResultT:
     """
     Return a thread's result, or raise its error. A cancellation ends only the wait.
 

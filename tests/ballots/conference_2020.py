@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import date
-from typing import Final, TypeVar
+from typing import Final
 
 from services.ballots.domain import JUDGE, Cycle
 from tests.ballots import year_2020 as year
@@ -34,7 +34,6 @@ BOARD: Final = (
 )
 OF_BOARD: Final = {member.member: f"/units/{member.unit}" for member in BOARD}
 CALL_ENDS: Final = "2020-11-21 11:00"
-Data = TypeVar("Data", bound=EventData)
 
 
 def question(about: str, **changed: object) -> Question:
@@ -255,7 +254,7 @@ def proposed(story: Story[Cycle], title: str = "co-bo") -> tuple[str, ...]:
     return tuple(item.unit for item in proposals)
 
 
-def recorded_data(story: Story[Cycle], kind: type[Data]) -> list[Data]:
+def recorded_data[Data: EventData](story: Story[Cycle], kind: type[Data]) -> list[Data]:
     """Return the data of all recorded events of one type."""
     return [event.data for event in story.events if isinstance(event.data, kind)]
 

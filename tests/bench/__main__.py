@@ -8,7 +8,7 @@ import tempfile
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from statistics import quantiles
-from typing import Final, TypeVar
+from typing import Final
 
 from services.tools.running.runtime import processes
 from tests.bench.answering import answered
@@ -55,8 +55,6 @@ from tests.bench.watching import measure_watching
 from tests.bench.workbooks import workbook_read
 from tests.bench.years import years_held
 from tests.support.servers import postgres_server
-
-T = TypeVar("T")
 
 PARTS: Final = ("start", "serve", "excel", "door", "log", "votes", "desk")
 LONG: Final = (
@@ -302,7 +300,7 @@ def _units(on: Bench, most: int) -> Iterator[Signed]:
     return on.cluster.reports(most, only="units")
 
 
-def _with_progress(what: str, result: T) -> T:
+def _with_progress[T](what: str, result: T) -> T:
     """Print a progress line to standard error and return *result*."""
     print(f"· {what}", file=sys.stderr, flush=True)
     return result

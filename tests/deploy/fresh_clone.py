@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import time
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
@@ -24,7 +24,6 @@ if TYPE_CHECKING:
 
 BUILD_SECONDS: Final = 900
 WAITING: Final = "not set up yet"
-T = TypeVar("T")
 
 
 def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
@@ -150,7 +149,7 @@ def _operator(clone: Path, environment: dict[str, str], *words: str) -> str:
     return run(*compose, "run", "--rm", "--no-deps", "--no-TTY", *words, environment=environment)
 
 
-def _wait_for(look: Callable[[], T | None], what: str) -> T:
+def _wait_for[T](look: Callable[[], T | None], what: str) -> T:
     """Poll for longer than other tests do, because the first start builds the images."""
     deadline = time.monotonic() + BUILD_SECONDS
     while not (result := look()):

@@ -64,7 +64,7 @@ class Acknowledged:
                 if door.send(event, wait=2).outcome != "recorded":
                     return False
                 self.receipts[parse_jws(event).hash] = door.signed_receipt(parse_jws(event).hash)
-            except (DoorBusyError, DoorUnreachableError):
+            except DoorBusyError, DoorUnreachableError:
                 return False
             return True
 

@@ -202,7 +202,7 @@ class Operator:
         with as_user(self.server, "LCA", self.password_file.read_text()) as client:
             try:
                 return bool(client.xadd(OWN, {"e": "x"}))
-            except (redis.exceptions.AuthenticationError, ResponseError):
+            except redis.exceptions.AuthenticationError, ResponseError:
                 return False
 
 

@@ -329,7 +329,6 @@ def hanging(event):
     threading.Event().wait()
 
 async def losing_cancellations(event):
-    # Before Python 3.12, every command of the Redis client can lose one.
     await coroutine(event)
     for _ in range(2):
         with contextlib.suppress(asyncio.CancelledError):

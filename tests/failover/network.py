@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ctypes
 import os
 import subprocess
 from dataclasses import dataclass
@@ -16,7 +15,6 @@ UNSHARE = (
 OUTSIDE = "10.77.0.254"
 """The bridge's own address, which the publishers and the S3 server use."""
 _BRIDGE = "bridge0"
-_CLONE_NEWNET = 0x40000000
 
 
 def unavailable_reason() -> str | None:
@@ -80,9 +78,7 @@ class Node:
         """Move the calling process to this host, and into a process group of its own."""
         os.setsid()
         with self.namespace.open() as namespace:
-            # os.setns needs Python 3.12.
-            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), _CLONE_NEWNET):
-                raise OSError(ctypes.get_errno(), f"cannot enter {self.namespace}")
+            os.setns(namespace, os.CLONE_NEWNET)
 
     def unplug(self) -> None:
         _run("ip", "link", "set", self.name, "down")

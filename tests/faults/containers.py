@@ -86,7 +86,7 @@ class Containers:
         keys = folder / "secrets" / "founding" / "keys"
         keys.parent.mkdir(parents=True, exist_ok=True)
         shutil.copytree(self.tape.seed / "keys", keys, dirs_exist_ok=True)
-        real = os.environ.get("PYTHON_IMAGE", "python:3.13-slim")
+        real = os.environ.get("PYTHON_IMAGE", "python:3.15-slim")
         if not real.startswith(self.stack.project):
             given = ("--build-arg", f"BASE={real}", "-t", self.base, "-")
             subprocess.run(

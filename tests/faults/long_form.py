@@ -178,7 +178,7 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
             striking.reached(number)
             try:
                 reply = player.send_until_accepted(event.jws, event.arrival)
-            except (DoorUnreachableError, CatchUpTimeoutError, httpx.HTTPError, ValueError):
+            except DoorUnreachableError, CatchUpTimeoutError, httpx.HTTPError, ValueError:
                 number = 0
                 continue
             if not reply.in_log:

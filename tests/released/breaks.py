@@ -91,5 +91,5 @@ def covers(today: Any, before: Any) -> bool:
     if isinstance(before, dict):
         return before.keys() <= today.keys() and all(covers(today[n], before[n]) for n in before)
     if isinstance(before, list):
-        return len(today) == len(before) and all(map(covers, today, before))
+        return len(today) == len(before) and all(map(covers, today, before, strict=False))
     return bool(today == before)

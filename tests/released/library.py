@@ -54,7 +54,7 @@ def _signature(value: Any) -> str:
         value.model_rebuild(raise_errors=False)
     try:
         parameters = list(inspect.signature(value).parameters.values())
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return "(*args, **more)"
     parts: list[str] = []
     for parameter in parameters:

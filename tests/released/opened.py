@@ -25,7 +25,5 @@ def releases_with(name: str) -> list[str]:
 def unpacked(name: str, folder: Path, release: str = FIRST) -> Path:
     """Extract a release's ``NAME.tar.xz`` into *folder* and return the folder."""
     with tarfile.open(RELEASES / release / f"{name}.tar.xz") as packed:
-        # Python 3.11.2 of Debian bookworm has no filters yet.
-        packed.extraction_filter = getattr(tarfile, "data_filter", lambda member, _: member)
         packed.extractall(folder)
     return folder

@@ -281,7 +281,7 @@ def test_a_token_with_one_byte_changed_never_verifies(place: int, byte: int) -> 
     try:
         parsed = parse_jws(changed)
         parsed.verify(KEYS[Algorithm.EDDSA].verifying_key)
-    except (MalformedError, SignatureError):
+    except MalformedError, SignatureError:
         assert changed != TOKEN
     else:
         assert changed == TOKEN

@@ -143,7 +143,7 @@ class S3Server:
                     for content in (b"first", b"second"):
                         client.put_object(Bucket=BUCKET, Key="ready", Body=content)
                     client.delete_object(Bucket=BUCKET, Key="ready")
-                except (BotoCoreError, ClientError):
+                except BotoCoreError, ClientError:
                     time.sleep(0.1)
                 else:
                     return True

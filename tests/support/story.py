@@ -7,7 +7,7 @@ from base64 import urlsafe_b64encode
 from copy import copy
 from datetime import UTC, date, datetime, timedelta
 from functools import cache, wraps
-from typing import TYPE_CHECKING, Generic, ParamSpec, TypeVar
+from typing import TYPE_CHECKING
 
 from thidua.contracts import Event, EventData, upcast
 from thidua.deciding import DerivedEvent, Judge, Judgement, Recorded
@@ -16,16 +16,13 @@ from thidua.deciding.state import Folded
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-S = TypeVar("S")
-P = ParamSpec("P")
-
 
 def local(text: str) -> datetime:
     """Parse a local time (+07:00) such as ``2020-11-21 08:00`` into a UTC datetime."""
     return (datetime.fromisoformat(text) - timedelta(hours=7)).replace(tzinfo=UTC)
 
 
-class Story(Generic[S]):
+class Story[S]:
     """
     A test scenario: a history of events against which a judge decides on the next one.
 
@@ -162,7 +159,7 @@ class Story(Generic[S]):
         self.events.append(event)
 
 
-def told_once(tell: Callable[P, Story[S]]) -> Callable[P, Story[S]]:
+def told_once[**P, S](tell: Callable[P, Story[S]]) -> Callable[P, Story[S]]:
     """
     Decorate a function that builds a test scenario, so that it runs once and each caller gets a copy of the result.
 

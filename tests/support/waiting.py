@@ -10,14 +10,13 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
     from datetime import datetime
 
     from thidua.client.door_client import DoorClient, Reply
 
-T = TypeVar("T")
 What = str | Callable[[], object]
 """A description of the awaited condition, or a function that describes it and the actual state on timeout."""
 
@@ -27,7 +26,7 @@ MOST_PAUSE: Final = 0.1
 """The longest pause between polls, in seconds. Polling puts load on the system under test, so long waits back off."""
 
 
-def wait_until(look: Callable[[], T], what: What) -> T:
+def wait_until[T](look: Callable[[], T], what: What) -> T:
     """
     Call a function repeatedly until it returns a truthy value, and return that value.
 
@@ -42,7 +41,7 @@ def wait_until(look: Callable[[], T], what: What) -> T:
     return result
 
 
-async def until(look: Callable[[], Awaitable[T] | T], what: What) -> T:
+async def until[T](look: Callable[[], Awaitable[T] | T], what: What) -> T:
     """Poll like :func:`wait_until`, but from a coroutine. The polled function may be synchronous or asynchronous."""
     deadline, pause = time.monotonic() + PATIENCE, PAUSE
     while not (result := await _await_if_needed(look())):
@@ -70,7 +69,7 @@ def judged(door: DoorClient, jws: str, arrival: datetime | None = None) -> Reply
     return reply
 
 
-async def _await_if_needed(value: Awaitable[T] | T) -> T:
+async def _await_if_needed[T](value: Awaitable[T] | T) -> T:
     return await value if isinstance(value, Awaitable) else value
 
 

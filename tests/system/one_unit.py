@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.installing.new_log import plan_new_log, write_genesis_entries
 from services.tools.running.runtime.processes import System
@@ -52,11 +52,8 @@ class OneUnit:
         self.must("key-registered", registered)
 
 
-T = TypeVar("T", bound=OneUnit)
-
-
 @contextmanager
-def one_unit(folder: Path, kind: type[T], **settings: str) -> Iterator[T]:
+def one_unit[T: OneUnit](folder: Path, kind: type[T], **settings: str) -> Iterator[T]:
     """Run a log with LCA registered and yield it as an instance of *kind*."""
     founding = plan_new_log(
         folder,

@@ -15,7 +15,7 @@ import time
 from contextlib import suppress
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -53,7 +53,6 @@ RECHECK_DAYS: Final = 7
 """The daily uploads also read back a part of the objects that are already stored, so that all are read in this many days."""
 RETRY_PAUSES: Final = (0.2, 1.0, 4.0)
 """The seconds before each further attempt to read an object. The S3 library does not repeat a response that breaks off."""
-T = TypeVar("T")
 _MANIFESTS: Final = "manifests/"
 _EXTRA: Final = "extra/"
 _SUMMARY: Final = TypeAdapter(ExtraSummary)
@@ -213,7 +212,7 @@ class BackupBucket:
             try:
                 for file in missing:
                     self._download(name, file, arrived / file.path)
-            except (InvalidBackupError, BackupNotInBucketError):
+            except InvalidBackupError, BackupNotInBucketError:
                 shutil.rmtree(arrived)
                 raise
             for file in files:
@@ -274,7 +273,7 @@ class BackupBucket:
         return refusals
 
 
-def _with_retries(read: Callable[[], T]) -> T:
+def _with_retries[T](read: Callable[[], T]) -> T:
     for pause in RETRY_PAUSES:
         try:
             return read()

@@ -128,7 +128,7 @@ def check_folder(home: Path, folder: Path) -> None:
         return
     try:
         marker = (folder / MOUNT_MARKER).read_bytes()
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         raise MountMissingError(folder) from None
     except OSError as error:
         raise MountUnreadableError(folder, os_reason(error)) from None
@@ -174,5 +174,5 @@ def _read_field(path: Path, name: str) -> str | None:
     """Return a text in a JSON file, or ``None`` if the file is missing or invalid. Other read errors propagate."""
     try:
         return str(json.loads(path.read_bytes())[name])
-    except (FileNotFoundError, NotADirectoryError, ValueError, LookupError, TypeError):
+    except FileNotFoundError, NotADirectoryError, ValueError, LookupError, TypeError:
         return None

@@ -46,7 +46,7 @@ def read_replayed(folder: Path) -> Replayed | None:
     """Return the record in the folder of the scheduled backups, if it can be read and its backup still exists."""
     try:
         replayed = Replayed.model_validate_json((folder / FILE).read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None
     if not (folder / replayed.backup).is_dir():
         return None

@@ -81,7 +81,7 @@ def select_superseded(
     for name in earlier:
         try:
             summary = place.summarise_extra(name)
-        except (ArchiveFaultError, ArchiveUnreadableError):
+        except ArchiveFaultError, ArchiveUnreadableError:
             continue
         if history.continues(summary.end) and (is_replayed or not summary.is_replayed):
             yield name

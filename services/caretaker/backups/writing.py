@@ -78,7 +78,7 @@ async def allow_trimming(settings: BackupSettings, manifest: Manifest) -> None:
     async with _open_log(settings) as log:
         try:
             await log.note_backup(manifest.log.checkpoint)
-        except (NoPermissionError, ReadOnlyError):
+        except NoPermissionError, ReadOnlyError:
             echo(_NOT_RECORDED, err=True)
 
 

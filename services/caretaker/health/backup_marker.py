@@ -37,7 +37,7 @@ def read_marker(path: Path) -> BackupMarker | None:
     """Read the marker file, or return ``None`` if it is missing, empty or invalid."""
     try:
         return BackupMarker.model_validate_json(path.read_bytes())
-    except (OSError, ValidationError):
+    except OSError, ValidationError:
         return None
 
 

@@ -58,7 +58,7 @@ def probe_entry_point(name: str, url: str, domain: str = DEFAULT_DOMAIN) -> Entr
                 missing_name = domain
         leads = connection.getresponse().status == HTTPStatus.OK
         return EntryPointStatus(name, leads, days, missing_name)
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return EntryPointStatus(name, leads=False, days=days)
     finally:
         connection.close()

@@ -295,7 +295,7 @@ def _read_last_backup(marker: Path | None, now: float) -> tuple[BackupMarker | N
 
     try:
         last, created = reach(marker.parent, read)
-    except (OSError, FolderSilentError):
+    except OSError, FolderSilentError:
         return None, None
     if last is not None:
         created = to_ms(parse_instant(last.made)) / 1000

@@ -149,7 +149,7 @@ def _verify_session_key(
     try:
         jws = parse_jws(token, SESSION_TYPE)
         session = Session.model_validate_json(jws.payload)
-    except (MalformedError, ValidationError):
+    except MalformedError, ValidationError:
         return AccessDenial(Code.SIGN_IN_REQUIRED, {})
     key = directory.find_key(jws.kid)
     if key is None:

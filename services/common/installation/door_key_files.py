@@ -24,7 +24,7 @@ def public_key_in(path: Path) -> str | None:
     """Return the SPKI of the private key in *path*, or ``None`` if the file is missing or holds no key."""
     try:
         return SigningKey.from_pem(path.read_bytes()).verifying_key.spki
-    except (FileNotFoundError, MalformedError):
+    except FileNotFoundError, MalformedError:
         return None
 
 

@@ -13,7 +13,7 @@ import time
 from concurrent import futures
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.common.installation.suggestions import restart_after_mounting
 from thidua.errors import RetryError
@@ -26,7 +26,6 @@ ANSWER_SECONDS: Final = 20.0
 """Long enough for a NAS to wake its disks."""
 QUICK_SECONDS: Final = 2.5
 """Short enough for the caretaker to answer a request for its status before that times out."""
-T = TypeVar("T")
 
 
 class FolderSilentError(RetryError):
@@ -58,7 +57,7 @@ _calls: Final[dict[tuple[int, Path], _Call]] = {}
 _calls_lock: Final = threading.Lock()
 
 
-def reach(folder: Path, work: Callable[[], T], seconds: float | None = None) -> T:
+def reach[T](folder: Path, work: Callable[[], T], seconds: float | None = None) -> T:
     """
     Return the result of *work*, which reads *folder*, or raise :class:`FolderSilentError` after *seconds*.
 
@@ -97,7 +96,7 @@ def real_path(folder: Path, seconds: float | None = None) -> Path:
         return Path(os.path.abspath(folder))  # noqa: PTH100 - unlike resolve, it reads nothing
 
 
-def start_thread(work: Callable[[], T]) -> futures.Future[T]:
+def start_thread[T](work: Callable[[], T]) -> futures.Future[T]:
     """Run *work* in a new thread. Unlike an executor's, it does not keep the process from ending."""
     outcome: futures.Future[T] = futures.Future()
     outcome.set_running_or_notify_cancel()

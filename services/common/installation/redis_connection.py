@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 from redis.exceptions import RedisError
 
@@ -19,8 +19,6 @@ from thidua_server.service.whole_log import WholeLog, whole_log
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
     from pathlib import Path
-
-Answer = TypeVar("Answer")
 
 
 ANSWER_SECONDS: Final = 5.0
@@ -65,7 +63,7 @@ async def open_full_log_reader(client: Any) -> WholeLog:
     return whole_log(client, Settings.model_validate({"origin": origin}))
 
 
-def run_with_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> Answer:
+def run_with_redis[Answer](url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> Answer:
     """
     Run *work* with a temporary Redis client and return its result.
 

@@ -63,7 +63,7 @@ _SEALING_POLICY: Final = StandardDiffPolicy(
 
 def validate_signatures(
     pdf: BinaryIO, moment: datetime, trust_pem: bytes
-) -> Generator[list[Fields], None, None]:
+) -> Generator[list[Fields]]:
     """
     Validate a PDF's digital signatures, and yield the list of results repeatedly as more of the checks finish.
 

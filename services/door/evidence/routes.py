@@ -77,7 +77,7 @@ class TusRoute(APIRoute):
                 return _error_response(NotAdmittedError(Code.EVIDENCE_STORE_FULL))
             except StoreUnavailableError:
                 return _error_response(busy_error())
-            except (ClientDisconnect, TimeoutError):
+            except ClientDisconnect, TimeoutError:
                 # The client is gone. The bytes received so far are kept.
                 return Response(status_code=408, headers=tus.response_headers())
 

@@ -111,7 +111,7 @@ def _signature_from_fields(fields: dict[str, Any]) -> Signature:
 
 def _validate_signatures(
     pdf: BinaryIO, moment: datetime, trust_pem: bytes
-) -> Generator[list[dict[str, Any]], None, None]:
+) -> Generator[list[dict[str, Any]]]:
     from services.door.evidence.pdf_signatures import validate_signatures  # noqa: PLC0415 - only the subprocess needs pyHanko
 
     yield from validate_signatures(pdf, moment, trust_pem)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import threading
 from contextlib import contextmanager
 from operator import attrgetter
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 import structlog
 
@@ -38,7 +38,6 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
-_FileT = TypeVar("_FileT", "Upload", FileUsageRecord)
 
 RELOAD_MS: Final = 60_000
 """The interval in milliseconds for reloading the records that other replicas have added to the store."""
@@ -255,7 +254,9 @@ class StorageWorker:
 
 
 @contextmanager
-def _attempt(failing: FailingItems[_FileT], file: _FileT, now_ms: int) -> Iterator[None]:
+def _attempt[FileT: ("Upload", FileUsageRecord)](
+    failing: FailingItems[FileT], file: FileT, now_ms: int
+) -> Iterator[None]:
     """Handle one file. If that fails, the file goes to the back, and only an outage ends the round."""
     try:
         yield

@@ -83,7 +83,7 @@ def parse_checksum_header(request_headers: Mapping[str, str]) -> Checksum | None
     algorithm, _, digest = text.partition(" ")
     try:
         decoded = base64.b64decode(digest, validate=True)
-    except (ValueError, binascii.Error):
+    except ValueError, binascii.Error:
         decoded = b""
     if algorithm not in ALGORITHMS or len(decoded) != hashlib.new(algorithm).digest_size:
         raise header_error("Upload-Checksum", f"{' or '.join(ALGORITHMS)}, then base64", text)

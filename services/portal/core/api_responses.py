@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 from pydantic import BaseModel, Field
 
@@ -14,10 +14,8 @@ from services.reporting.projections.recording.records import Record
 if TYPE_CHECKING:
     from fastapi import FastAPI
 
-T = TypeVar("T")
 
-
-class Answer(BaseModel, Generic[T]):
+class Answer[T](BaseModel):
     """A response envelope: the data, the log position it reflects and whether the log is a sandbox."""
 
     position: int = Field(description="Vị trí nhật ký / the log position that the data reflects")
@@ -35,7 +33,7 @@ class Answer(BaseModel, Generic[T]):
     )
 
 
-class Listed(Answer[list[T]], Generic[T]):
+class Listed[T](Answer[list[T]]):
     """A page of a newest-first list; ``next`` is the URL of the page with older entries."""
 
     next: str | None

@@ -7,7 +7,7 @@ Unlike ``getattr`` with a default, ``dict.get`` and ``model_copy``, these functi
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from thidua.contracts import CONTRACTS
 
@@ -17,8 +17,6 @@ if TYPE_CHECKING:
     from pydantic import BaseModel
 
     from thidua.contracts import EventData
-
-M = TypeVar("M", bound="BaseModel")
 
 
 class UnknownFieldError(Exception):
@@ -53,7 +51,7 @@ def dumped_event_field(values: Mapping[str, Any], name: str, default: object = N
     return values.get(name, default)
 
 
-def with_fields(model: M, values: Mapping[str, object]) -> M:
+def with_fields[M: "BaseModel"](model: M, values: Mapping[str, object]) -> M:
     """Return a copy of *model* with other *values*, which are not validated."""
     check_field_names(type(model), values)
     return model.model_copy(update=values)

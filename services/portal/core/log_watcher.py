@@ -60,7 +60,7 @@ class LogWatcher:
                 sealed = self.source.archive.position
                 if head != sealed:
                     head = (await asyncio.to_thread(self.source.head)).position
-            except (OSError, SQLAlchemyError, ThiduaError):
+            except OSError, SQLAlchemyError, ThiduaError:
                 # Each waiter reads again and reports the error itself.
                 head = sealed = -1
             for wake_up, position in self._waiting.items():

@@ -634,7 +634,7 @@ class Papers:
         widths = {"Tập thể, cá nhân": 38, "Đơn vị": 26, "Danh hiệu, khen thưởng": 28}
         columns = (
             _NUMBER,
-            *map(a.Column, widths, widths.values()),
+            *map(a.Column, widths, widths.values(), strict=False),
             a.Column("Số tiền (đồng)", 26, figures=True),
             a.Column("Ký nhận", 30),
         )

@@ -6,14 +6,13 @@ import re
 import unicodedata
 from functools import lru_cache
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Final, TypeAlias
 
 from thidua.text import CollationKey, collation_key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-K = TypeVar("K")
 NameKey: TypeAlias = tuple[tuple[CollationKey, int], ...]
 
 _NUMBER_OR_WORD: Final = re.compile(r"(\d+)|([^\W\d_]+)")
@@ -45,6 +44,6 @@ def _roman_value(word: str) -> int:
 _word_key: Final = lru_cache(maxsize=8192)(collation_key)
 
 
-def sorted_by_name(choices: Mapping[K, str]) -> dict[K, str]:
+def sorted_by_name[K](choices: Mapping[K, str]) -> dict[K, str]:
     """Return a mapping from codes to names, ordered by name."""
     return dict(sorted(choices.items(), key=lambda choice: name_key(choice[1])))

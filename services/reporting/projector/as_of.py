@@ -51,7 +51,7 @@ def replay_excerpt(
     entries: Iterable[tuple[int, bytes]],
     stops: Iterable[int],
     planned: Sequence[ProjectedEntry] = (),
-) -> Generator[ReadSnapshot, None, None]:
+) -> Generator[ReadSnapshot]:
     """
     Yield read models of only these *entries*, such as those of one cluster, as of each position in *stops*.
 

@@ -55,7 +55,7 @@ def review_log(
             entry = read_entry(position, raw)
             review.before_entry(entry)
             rejudging.take(entry)
-    except (InternalError, ArchiveUnreadableError, TemporaryFileError):
+    except InternalError, ArchiveUnreadableError, TemporaryFileError:
         raise
     # Judges trust recorded events, so a forged one can raise any of these.
     except (ThiduaError, *UNEXPECTED_ERRORS):

@@ -126,7 +126,7 @@ def _exit_on_error() -> Iterator[None]:
         with naming_internal_errors():
             try:
                 yield
-            except (EnvelopeError, FormError):
+            except EnvelopeError, FormError:
                 malformed = both("sổ có sự kiện sai dạng", "the log has a malformed event")
                 raise _UnreadableEventError(malformed) from None
     except InternalError as error:

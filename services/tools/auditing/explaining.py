@@ -238,6 +238,6 @@ def _is_signed(archive: HeldFolder, position: int, keys: Mapping[str, KeyLine]) 
         parsed = parse_jws(read_entry(position, raw).jws or b"")
         key = keys[parsed.kid]
         parsed.verify(VerifyingKey.from_spki(key.spki, key.alg))
-    except (RejectError, KeyError):
+    except RejectError, KeyError:
         return False
     return True

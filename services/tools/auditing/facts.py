@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cached_property
-from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar, cast
+from typing import TYPE_CHECKING, NamedTuple, TypeVar, cast
 
 from services.reporting.projections.log.corrections import (
     TRACKED,
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 D = TypeVar("D", bound="EventData")
 
 
-class RecordedEvent(NamedTuple, Generic[D]):
+class RecordedEvent[D: "EventData"](NamedTuple):
     """A recorded event with its log position, its parsed data and the judge version that recorded it."""
 
     position: int

@@ -97,7 +97,7 @@ def read_details(path: Path | None, cycle: str) -> Details:
         return Details()
     try:
         typed = TypeAdapter(dict[str, str]).validate_json(as_utf8(read_file(path)))
-    except (OSError, UnicodeError, ValidationError):
+    except OSError, UnicodeError, ValidationError:
         raise DetailsFileError(path) from None
     authority, year = cycle.partition("/")[0], cycle.rpartition("/")[2]
     saved_for = typed.pop("authority", authority), typed.pop("year", year)

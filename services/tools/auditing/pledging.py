@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.chain import Explanation, add_triggering_event
 from services.tools.auditing.names import name_the_units
@@ -14,8 +14,6 @@ from thidua.words.events import event_name
 
 if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
-
-_Answer = TypeVar("_Answer", p.PledgeSigned, p.PledgeDeclined)
 
 
 def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
@@ -102,9 +100,9 @@ def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
     chain.conclusion = Bilingual(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
 
 
-def _pledge_responses(
-    facts: CycleEvents, kind: type[_Answer], version: int
-) -> list[RecordedEvent[_Answer]]:
+def _pledge_responses[Answer: (p.PledgeSigned, p.PledgeDeclined)](
+    facts: CycleEvents, kind: type[Answer], version: int
+) -> list[RecordedEvent[Answer]]:
     """
     Return each unit's current response (signed or declined) to one version of the pledge.
 

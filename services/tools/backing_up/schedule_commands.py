@@ -495,7 +495,7 @@ def _describe(place: str, name: BackupName, backups: BackupPlace) -> dict[str, A
     row = {"place": place, "name": str(name), "origin": None, "position": None, "bytes": None}
     try:
         manifest = backups.read_manifest(name)
-    except (ArchiveFaultError, ArchiveUnreadableError, BackupNotInBucketError):
+    except ArchiveFaultError, ArchiveUnreadableError, BackupNotInBucketError:
         return row
     return {
         **row,

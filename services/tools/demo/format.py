@@ -12,7 +12,7 @@ from bisect import bisect_left
 from dataclasses import dataclass
 from datetime import date, datetime
 from pathlib import Path
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, StringConstraints, ValidationError
 
@@ -27,8 +27,6 @@ from thidua.language import both, concat
 from thidua.refusals import Code as RefusalCode
 from thidua.text import composed
 from thidua.text_files import as_utf8
-
-Model = TypeVar("Model", bound=BaseModel)
 
 
 class ScenarioError(RejectError):
@@ -215,7 +213,9 @@ def _parse_setup(number: int, fields: dict[str, Any]) -> Setup:
     return _validate_model(Setup, number, fields["setup"])
 
 
-def _validate_model(model: type[Model], number: int, fields: dict[str, Any]) -> Model:
+def _validate_model[Model: BaseModel](
+    model: type[Model], number: int, fields: dict[str, Any]
+) -> Model:
     try:
         return model.model_validate(fields)
     except ValidationError as error:

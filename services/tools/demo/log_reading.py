@@ -39,7 +39,7 @@ async def follow_entries(redis_url: str, after: int, handle: Callable[[Entry], N
             try:
                 await client.xread({log.names.log: f"{after}-0"}, count=1, block=_WAIT_MS)
                 entries = await log.read(after, PAGE)
-            except (RedisConnectionError, RedisTimeoutError):
+            except RedisConnectionError, RedisTimeoutError:
                 # A read times out when the computer has slept. Whoever started Redis notices if it has ended.
                 await asyncio.sleep(_RETRY_SECONDS)
                 continue

@@ -268,7 +268,7 @@ class RedisAccessManager:
                 await replica.execute_command("ACL", *change)
                 if self.kept is None:
                     await replica.execute_command("ACL", "SAVE")
-            except (RedisError, OSError):
+            except RedisError, OSError:
                 unchanged.append(f"{host}:{port}")
             finally:
                 await replica.aclose()

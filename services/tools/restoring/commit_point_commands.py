@@ -251,7 +251,7 @@ def _download_evidence(address: BucketAddress, folder: Path | None) -> tuple[int
         for use in uses:
             try:
                 copy_upload(use, store, local, folder)
-            except (StoreDamagedError, FileNotFoundError):
+            except StoreDamagedError, FileNotFoundError:
                 failed.add(use.sha256)
     chown_to_folder_owner(folder)
     return len({use.sha256 for use in uses} - failed), sorted(failed)

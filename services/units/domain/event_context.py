@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from services.units.domain.scoring.entrants import scored_as_members
 from thidua.clock import LOCAL, local_day
@@ -26,9 +26,6 @@ from thidua_server.rules.joining import joining_days
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
-
-
-T = TypeVar("T")
 
 
 class RegistryContext(NamedTuple):
@@ -298,7 +295,7 @@ def format_local_time(moment: datetime) -> str:
     return moment.astimezone(LOCAL).replace(tzinfo=None).isoformat(" ", "seconds")
 
 
-def first_duplicate(items: tuple[T, ...]) -> T | None:
+def first_duplicate[T](items: tuple[T, ...]) -> T | None:
     """Return the first item that occurs twice, or ``None``."""
     if len(set(items)) == len(items):
         return None

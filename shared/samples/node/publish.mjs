@@ -1,4 +1,4 @@
-// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng Node 20, không cần gói nào. / Publish one signed event using only Node 20.
+// Gửi một sự kiện đã ký lên cổng tiếp nhận bằng Node.js 26, không cần gói nào. / Publish one signed event using only Node.js 26.
 //
 //     node publish.mjs TYPE SUBJECT DATA.json [ID]
 //

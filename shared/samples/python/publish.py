@@ -173,7 +173,7 @@ def check(told, event_hash):
         )
     try:
         key.verify(unb64u(signature), signed.encode())
-    except (InvalidSignature, ValueError):
+    except InvalidSignature, ValueError:
         return False
     header, receipt = (json.loads(unb64u(part)) for part in signed.split("."))
     wanted = {name: told[name] for name in ("position", "entry_hash", "outcome")}

@@ -1,4 +1,4 @@
-// Gửi một sự kiện đã ký thẳng vào Redis bằng Node 20, không cần gói nào. / Publish one signed event directly to Redis using only Node 20.
+// Gửi một sự kiện đã ký thẳng vào Redis bằng Node.js 26, không cần gói nào. / Publish one signed event directly to Redis using only Node.js 26.
 //
 //     node publish.mjs TYPE SUBJECT DATA.json
 //

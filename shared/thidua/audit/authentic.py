@@ -115,7 +115,7 @@ class Authenticity:
                     entry.position: (entry, parsed, self._parse_event_for_this_log(entry, parsed))
                     for entry, parsed in signed
                 }
-            except (StopError, ValueError):
+            except StopError, ValueError:
                 # Fall back to one entry at a time, so that the earliest error of any kind is the one raised.
                 yield from (read_entry(position, raw) for position, raw in batch)
             else:

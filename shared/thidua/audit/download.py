@@ -321,7 +321,7 @@ class RemoteArchive:
                 self._raise_refusal(response, bytes(content))
             try:
                 parse(bytes(content))
-            except (ArchiveFaultError, ArchiveUnreadableError, ValueError):
+            except ArchiveFaultError, ArchiveUnreadableError, ValueError:
                 raise foreign_answer(response) from None
         return bytes(content)
 

@@ -71,7 +71,7 @@ def read_moment(text: str) -> int | datetime:
         if match := _MINUTE.fullmatch(value):
             return datetime.fromisoformat(f"{match[1]}T{match[2]}").replace(tzinfo=LOCAL)
         return parse_rfc3339(zoned)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise MomentError(text) from None
 
 

@@ -67,7 +67,7 @@ def side_by_side(differences: Sequence[Difference]) -> Iterator[tuple[str, str]]
         start = 0
         if held and rebuilt and max(len(held.text), len(rebuilt.text)) > _MAX_LINE:
             # A long line is cut around the place at which the two part.
-            shared = sum(takewhile(bool, map(eq, held.text, rebuilt.text)))
+            shared = sum(takewhile(bool, map(eq, held.text, rebuilt.text, strict=False)))
             start = max(0, shared - _MAX_LINE // 4)
         yield _describe_line(rebuilt, start), _describe_line(held, start)
     if (rest := len(differences) - _MAX_LISTED) > 0:

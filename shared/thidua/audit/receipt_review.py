@@ -443,7 +443,7 @@ class ReceiptReview:
         """
         try:
             event = open_jws(jws, from_ms(entry.rx_ms)).event
-        except (EnvelopeError, FormError):
+        except EnvelopeError, FormError:
             self.passed += 1
             return
         version, fold = int(entry.by.partition("/")[2]), self._folds.get(judged_by(entry))

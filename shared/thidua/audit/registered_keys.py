@@ -65,7 +65,7 @@ def _key_registration_entries(files: TileFolder, until: int | None) -> Iterator[
         try:
             entry = read_entry(position, raw)
             kind = type_of(payload_of(entry.jws or b"")) if entry.is_recorded else ""
-        except (EntryError, MalformedError):
+        except EntryError, MalformedError:
             continue
         if kind in _KEY_EVENT_TYPES:
             yield entry

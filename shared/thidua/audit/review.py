@@ -207,5 +207,5 @@ def _estimate_end(tiles: TileFolder, until: int) -> int:
     """
     try:
         return max(arrival_of(raw) for _, raw in tiles.entries(max(0, until - WIDTH), until))
-    except (ArchiveFaultError, ArchiveUnreadableError, ValueError):
+    except ArchiveFaultError, ArchiveUnreadableError, ValueError:
         return 0

@@ -143,6 +143,6 @@ def _describe_entry(position: int, names: Mapping[str, str], files: TileFolder) 
         # A schema refusal names only the key, whose id begins with its office's code.
         source = event.get("onbehalfof") or event.get("source") or event["kid"].partition("/")[0]
         described = describe_event(names, str(source), str(event["type"]), entry.rx_ms)
-    except (ThiduaError, LookupError, ValueError, OverflowError):
+    except ThiduaError, LookupError, ValueError, OverflowError:
         return both(f"Mục {position}", f"Entry {position}")
     return concat(described, both(f" (mục {position})", f" (entry {position})"))

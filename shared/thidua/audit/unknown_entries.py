@@ -81,7 +81,7 @@ def find_unknown_entry(files: TileFolder) -> UnknownEntry | None:
                 if activation.version > NEWEST and activation.at_once:
                     name = f"{activation.service}/{activation.version}"
                     found = UnknownEntry(position, name, precedes_cause=False)
-    except (ThiduaError, ValueError, KeyError):
+    except ThiduaError, ValueError, KeyError:
         pass
     return found
 

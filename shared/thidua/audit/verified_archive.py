@@ -93,7 +93,7 @@ class HeldFolder:
     def _size_of_earlier_checkpoint(self, path: Path) -> int:
         try:
             earlier = read_checkpoint(read_file(path))
-        except (ArchiveFaultError, OSError):
+        except ArchiveFaultError, OSError:
             raise MomentError(str(path)) from None
         self.policy.check(earlier)
         if earlier.size > self.size or self.files.root(earlier.size) != earlier.root:

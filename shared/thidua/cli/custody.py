@@ -253,7 +253,7 @@ def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bo
         return as_utf8(raw).decode().splitlines()[0]
     except OSError as error:
         raise PassphraseFileError(file, error.strerror or str(error)) from None
-    except (UnicodeDecodeError, IndexError):
+    except UnicodeDecodeError, IndexError:
         raise PassphraseFileError(file, both("cần một dòng chữ", "a line of text")) from None
 
 

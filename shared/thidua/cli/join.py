@@ -13,7 +13,7 @@ from contextlib import closing
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
@@ -38,7 +38,6 @@ if TYPE_CHECKING:
 
     from thidua.client.client_proof import ClientProof
 
-T = TypeVar("T")
 _POLL_SECONDS: Final = 1.0
 _CATCH_UP_SECONDS: Final = 15.0
 """The time for which the command waits for the site to show what the log has just recorded."""
@@ -217,7 +216,7 @@ def _accept(client: PublisherClient, invitation: Invitation, key: SigningKey, na
         )
 
 
-def _poll(fetch: Callable[[], T], seconds: float) -> T:
+def _poll[T](fetch: Callable[[], T], seconds: float) -> T:
     """Return the result of *fetch*, repeating it for *seconds* while waiting can help."""
     deadline = time.monotonic() + seconds
     while True:

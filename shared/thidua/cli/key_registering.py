@@ -118,7 +118,7 @@ def _read_request_line(argument: str) -> str:
     """Return the request line from a ``keygen`` output file, or the argument itself if it is not such a file."""
     try:
         return str(json.loads(as_utf8(read_file(Path(argument))))["line"])
-    except (OSError, ValueError, LookupError, TypeError):
+    except OSError, ValueError, LookupError, TypeError:
         return argument
 
 

@@ -22,8 +22,6 @@ LANGUAGE_HELP: Final = both(
     "In bằng một ngôn ngữ. Mặc định: THIDUA_LANGUAGE.",
     "Print in one language. Default: THIDUA_LANGUAGE.",
 )
-_IUTF8: Final = 0o40000
-"""Linux's value of the flag, which Python names only from 3.13 on."""
 
 
 def chosen_language() -> Language | None:
@@ -109,7 +107,7 @@ def _erase_whole_characters() -> None:
         import termios  # noqa: PLC0415 - Windows lacks it
 
         settings = termios.tcgetattr(sys.stdin)
-        settings[0] |= _IUTF8
+        settings[0] |= termios.IUTF8
         termios.tcsetattr(sys.stdin, termios.TCSANOW, settings)
 
 

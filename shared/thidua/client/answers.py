@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 from thidua.client.access import ACCESS_HEADER, READ_TOKEN_PREFIX
 from thidua.client.retry_after import parse_retry_after
@@ -24,7 +24,6 @@ if TYPE_CHECKING:
 
     import httpx
 
-_Error = TypeVar("_Error", bound=RetryError)
 _CLOCK_TOLERANCE_SECONDS: Final = 120
 _CREDENTIALS: Final = both(
     "Hãy đề nghị quản trị mạng cho phép truy cập địa chỉ này, và kiểm tra thông tin đăng nhập của proxy.",
@@ -81,7 +80,7 @@ def foreign_answer(response: httpx.Response) -> NoVerdictError:
     return NoVerdictError(response, reason, needs_attention=advice is not None)
 
 
-def naming_certificate(error: _Error, url: str, cause: Exception) -> _Error:
+def naming_certificate[Error: RetryError](error: Error, url: str, cause: Exception) -> Error:
     """Return *error*, reworded if its *cause* is an untrusted certificate. Programs still catch the same class."""
     if isinstance(cause, CertificateError):
         error.args = (concat(f"{url}: ", cause),)
@@ -112,7 +111,7 @@ def read_answer(response: httpx.Response, is_expected: Callable[[Any], bool] | N
     """
     try:
         document = response.json()
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise foreign_answer(response) from None
     if is_problem(document):
         if _is_signature_denied(response, document) and (clock := wrong_clock(response)):

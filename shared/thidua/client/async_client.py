@@ -121,7 +121,7 @@ class AsyncClient:
         """Do what :meth:`Client.read` does."""
         return await self._run(lambda: self._client.read(path, **query))
 
-    async def read_all(self, path: str, /, **query: str | int) -> AsyncGenerator[Any, None]:
+    async def read_all(self, path: str, /, **query: str | int) -> AsyncGenerator[Any]:
         """Yield what :meth:`Client.read_all` does."""
         reading: Reading | None = await self.read(path, **query)
         while reading is not None:
@@ -184,7 +184,7 @@ class AsyncClient:
         clusters: Collection[str] = ...,
         units: Collection[str] = ...,
         wait: bool = ...,
-    ) -> AsyncGenerator[FeedEvent[EventT], None]: ...
+    ) -> AsyncGenerator[FeedEvent[EventT]]: ...
 
     @overload
     def follow(
@@ -194,7 +194,7 @@ class AsyncClient:
         clusters: Collection[str] = ...,
         units: Collection[str] = ...,
         wait: bool = ...,
-    ) -> AsyncGenerator[FeedEvent[Any], None]: ...
+    ) -> AsyncGenerator[FeedEvent[Any]]: ...
 
     async def follow(
         self,
@@ -203,7 +203,7 @@ class AsyncClient:
         clusters: Collection[str] = (),
         units: Collection[str] = (),
         wait: bool = True,
-    ) -> AsyncGenerator[FeedEvent[Any], None]:
+    ) -> AsyncGenerator[FeedEvent[Any]]:
         """Yield what :meth:`Client.follow` does, until the task is cancelled or the client is closed."""
         events = self._client.follow(*types, after=after, clusters=clusters, units=units, wait=wait)
         call = Call()

@@ -43,7 +43,7 @@ class Call:
         asyncio.get_running_loop()
         try:
             result: ResultT = await wait_for_thread(self._start(run_step))
-        except (asyncio.CancelledError, GeneratorExit):
+        except asyncio.CancelledError, GeneratorExit:
             self.cancel()
             raise
         return result

@@ -74,7 +74,7 @@ class _Authentication(httpx.Auth):
         self._proof = proof
         self._access: str | None = None
 
-    def auth_flow(self, request: httpx.Request) -> Generator[httpx.Request, httpx.Response, None]:
+    def auth_flow(self, request: httpx.Request) -> Generator[httpx.Request, httpx.Response]:
         if self._proof.token is not None:
             request.headers[CLIENT_TOKEN_HEADER] = self._proof.token
         if self._access is not None:
@@ -125,7 +125,7 @@ def trust_authority(tls: ssl.SSLContext | None, path: Path) -> ssl.SSLContext:
     tls = tls or httpx.create_ssl_context()
     try:
         tls.load_verify_locations(cadata=as_utf8(read_file(path)).decode("ascii", "ignore"))
-    except (ssl.SSLError, ValueError):
+    except ssl.SSLError, ValueError:
         raise ProofFileError(
             path, both("cần chứng thư dạng PEM", "expected a certificate in PEM")
         ) from None

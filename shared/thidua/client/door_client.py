@@ -351,7 +351,7 @@ class DoorClient:
         try:
             response = self._http.get("/archive/checkpoint", timeout=_CHECKPOINT_SECONDS)
             return read_checkpoint(response.content) if response.status_code == _OK else None
-        except (httpx.HTTPError, ArchiveFaultError):
+        except httpx.HTTPError, ArchiveFaultError:
             return None
 
     def status(self) -> dict[str, Any]:

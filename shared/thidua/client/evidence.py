@@ -12,7 +12,7 @@ import hashlib
 import json
 import unicodedata
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from pydantic import Field, StringConstraints, ValidationError
 
@@ -72,7 +72,6 @@ class RequestStatement(Value):
     exp: Annotated[int, Field(ge=0, le=2**40)]
 
 
-S = TypeVar("S", UploadStatement, DownloadStatement, RequestStatement)
 _JWS_TYPES: Final = {
     UploadStatement: UPLOAD,
     DownloadStatement: DOWNLOAD,
@@ -104,7 +103,9 @@ def say(
     return f"{SCHEME} {sign(payload.encode(), key, kid, _JWS_TYPES[type(statement)])}"
 
 
-def heard(header: str | None, kind: type[S]) -> tuple[S, ParsedJws]:
+def heard[S: (UploadStatement, DownloadStatement, RequestStatement)](
+    header: str | None, kind: type[S]
+) -> tuple[S, ParsedJws]:
     """
     Parse the signed request in an ``Authorization`` header without verifying its signature.
 

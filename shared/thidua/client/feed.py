@@ -245,7 +245,7 @@ class Feed:
         try:
             response = self._polls.get("/v1/status", httpx.QueryParams(), _TIMEOUT_SECONDS)
             status = read_answer(response, has_fields("position"))
-        except (httpx.HTTPError, NoVerdictError):
+        except httpx.HTTPError, NoVerdictError:
             return False
         return response.is_success and status["position"] < position
 

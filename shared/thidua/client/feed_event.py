@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from datetime import date
-from typing import TYPE_CHECKING, Any, Generic, Protocol, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol, Self
 
 from pydantic import (
     AwareDatetime,
@@ -22,10 +22,8 @@ from thidua.contracts.versions import all_wire_names
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-DataT = TypeVar("DataT")
 
-
-class FeedEvent(BaseModel, Generic[DataT]):
+class FeedEvent[DataT](BaseModel):
     """
     An accepted and archived event, parsed from its CloudEvents JSON.
 

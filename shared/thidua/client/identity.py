@@ -420,7 +420,7 @@ def _read_first_line(path: Path) -> str:
         return as_utf8(read_file(path)).decode().splitlines()[0]
     except OSError as error:
         raise KeyFileError(path, os_reason(error)) from None
-    except (UnicodeDecodeError, IndexError):
+    except UnicodeDecodeError, IndexError:
         raise KeyFileError(
             path, both("cần một dòng chữ", "a line of text", en_alone="expected a line of text")
         ) from None

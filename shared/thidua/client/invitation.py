@@ -129,7 +129,7 @@ class Link:
             httpx.URL(site)
             scalar = int.from_bytes(decode_base64url(secret))
             private = ec.derive_private_key(scalar, ec.SECP256R1())
-        except (httpx.InvalidURL, MalformedError, ValueError):
+        except httpx.InvalidURL, MalformedError, ValueError:
             raise error from None
         return cls(site, reference_of(secret), SigningKey(Algorithm.ES256, private))
 

@@ -28,7 +28,7 @@ def with_neutral_names(data: Any) -> Any:
 def repeats(data: Any, earlier: Any) -> bool:
     """Return whether *data* equals the *earlier* data, in which a file may have its own name instead of the neutral one."""
     if isinstance(data, list) and isinstance(earlier, list):
-        return len(data) == len(earlier) and all(map(repeats, data, earlier))
+        return len(data) == len(earlier) and all(map(repeats, data, earlier, strict=False))
     if not (isinstance(data, dict) and isinstance(earlier, dict)):
         return bool(data == earlier)
     if _is_citation(earlier):

@@ -122,7 +122,7 @@ class OutboxStore:
                 yield connection
         except sqlite3.OperationalError as error:
             raise JournalUnwritableError(self.path, str(error)) from None
-        except (sqlite3.ProgrammingError, sqlite3.IntegrityError, sqlite3.DataError):
+        except sqlite3.ProgrammingError, sqlite3.IntegrityError, sqlite3.DataError:
             # The caller passed a wrong value. Restoring a backup, the remedy for damage, would do harm.
             raise
         except sqlite3.DatabaseError as error:
@@ -131,10 +131,10 @@ class OutboxStore:
             raise JournalUnwritableError(self.path, os_reason(error)) from None
 
     def exists(self) -> bool:
-        # From Python 3.14 on, Path.exists() takes a folder that this account cannot read for an empty one.
+        # Path.exists() takes a folder that this account cannot read for an empty one.
         try:
             self.path.stat()
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             return False
         return True
 

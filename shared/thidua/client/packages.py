@@ -354,7 +354,7 @@ class _PackageReader:
         try:
             jws = parse_jws(token)
             envelope = Envelope.model_validate_json(jws.payload)
-        except (MalformedError, ValidationError):
+        except MalformedError, ValidationError:
             self.faults.append(
                 concat(f"{event.file}: ", both("không phải sự kiện đã ký", "no signed event"))
             )

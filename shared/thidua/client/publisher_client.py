@@ -552,7 +552,7 @@ class PublisherClient:
         self, progress: _SendAttemptResult, versions: list[Version], replies: list[Reply]
     ) -> None:
         """Update the outbox from the server's replies: each event is logged, pending or permanently rejected."""
-        replies = list(map(self._receipt_if_key_ended, versions, replies))
+        replies = list(map(self._receipt_if_key_ended, versions, replies, strict=False))
         entered = [
             (version, self._original_receipt_if_duplicate(version.hash, reply.document))
             for version, reply in zip(versions, replies, strict=True)

@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, ValidationError
 
@@ -63,9 +63,6 @@ class CountersignatureClaims(_TimedClaims):
     """A publisher's statement that ``rx`` is the true arrival time of its event."""
 
     hash: EventHash
-
-
-C = TypeVar("C", bound=_TimedClaims)
 
 
 class ArrivalReceipt(NamedTuple):
@@ -218,11 +215,11 @@ def _read_jws_type_header(token: bytes) -> str:
     """Return a token's ``typ``, or an empty string; the parser of that type validates the header."""
     try:
         return str(parse_payload(decode_base64url(token.partition(b".")[0])).get("typ"))
-    except (MalformedError, ValueError):
+    except MalformedError, ValueError:
         return ""
 
 
-def _parse_claims(token: bytes, typ: str, model: type[C]) -> tuple[C, ParsedJws]:
+def _parse_claims[C: _TimedClaims](token: bytes, typ: str, model: type[C]) -> tuple[C, ParsedJws]:
     jws = parse_jws(token, typ)
     parse_payload(jws.payload)
     try:

@@ -170,7 +170,7 @@ def door_key(entries: Iterable[Entry], kid: str = DOOR_KID) -> VerifyingKey:
             continue
         try:
             event = recorded_event(entry)
-        except (EnvelopeError, FormError):
+        except EnvelopeError, FormError:
             continue
         for subject in (name for name in touched(event) if "/" not in name):
             previous = registries.get(subject, Registry(registry_of(subject)))

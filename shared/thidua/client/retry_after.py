@@ -30,5 +30,5 @@ def _parse_date(text: str) -> float | None:
         return None
     try:
         return float(mktime_tz(parts))
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import date
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 from urllib.parse import quote
 
 from pydantic import TypeAdapter, ValidationError
@@ -38,7 +38,7 @@ def _as_given(document: Mapping[str, Any]) -> object:
     return document["data"]
 
 
-class Route(NamedTuple, Generic[DataT]):
+class Route[DataT](NamedTuple):
     """A route's ``template``, the ``kind`` of its data, and the function that gets those from its answer."""
 
     template: str

@@ -190,8 +190,8 @@ class Value(BaseModel):
         cls, *, raise_errors: bool = True, _parent_namespace_depth: int = 2, **options: Any
     ) -> bool | None:
         """Build the schema, reading the caller's local variables only if an annotation needs one of them."""
-        # Pydantic calls this on a model's first use, which can be anywhere. Python 3.13.0 to 3.13.2 crash
-        # if the variables are read inside a comprehension whose variable a closure also uses.
+        # Pydantic calls this on a model's first use, which can be anywhere, and a variable of that
+        # caller could be taken for a field's type.
         built = super().model_rebuild(raise_errors=False, _parent_namespace_depth=0, **options)
         if built is not False:
             return built

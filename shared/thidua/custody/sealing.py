@@ -219,7 +219,7 @@ def _integer_in_range(document: dict[str, Any], name: str, minimum: int, maximum
 def _check_base64url_field(document: dict[str, Any], name: str, length: int | None) -> None:
     try:
         decoded = decode_base64url(document[name])
-    except (ValueError, TypeError, AttributeError):
+    except ValueError, TypeError, AttributeError:
         raise SealedFormError(name, "base64url") from None
     if length is not None and len(decoded) != length:
         raise SealedFormError(name, f"{length} bytes")

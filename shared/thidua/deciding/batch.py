@@ -8,7 +8,7 @@ same entries in every replica and every replay.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import Event
@@ -44,7 +44,6 @@ if TYPE_CHECKING:
     from thidua.deciding.judge import View
     from thidua.signing import ParsedJws, SigningKey
 
-S = TypeVar("S")
 
 DUE_ROUNDS = 64
 """Maximum number of ``due`` calls for one subject. A judge that still returns events after that has a bug."""
@@ -93,7 +92,7 @@ class UnloggedResponse:
 
 
 @dataclass(slots=True)
-class DecidedBatch(Generic[S]):
+class DecidedBatch[S]:
     """
     The result of deciding on a batch of events, before it is appended to the log.
 
@@ -154,7 +153,7 @@ def read_item(item: InboxItem) -> ReadItem:
     return ReadItem(item, parsed, envelope, event)
 
 
-class BatchDecider(Generic[S]):
+class BatchDecider[S]:
     """A batch processor that turns one service's inbox entries into log entries, using its state."""
 
     def __init__(self, knowledge: ServiceState[S], signer: Signer) -> None:

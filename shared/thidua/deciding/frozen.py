@@ -5,10 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import MISSING, fields
 from functools import cache
-from typing import TYPE_CHECKING, Any, TypeVar
-
-_K = TypeVar("_K")
-_V = TypeVar("_V")
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     # The type checker validates field names only for the standard function.
@@ -41,7 +38,7 @@ def _default_factories_of_non_init_fields(cls: type) -> tuple[tuple[str, Callabl
     )
 
 
-def omit(mapping: Mapping[_K, _V], key: _K) -> dict[_K, _V]:
+def omit[K, V](mapping: Mapping[K, V], key: K) -> dict[K, V]:
     """Return a copy of *mapping* without *key*."""
     return {other: value for other, value in mapping.items() if other != key}
 

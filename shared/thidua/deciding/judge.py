@@ -203,7 +203,7 @@ def _never_treat_cycle_as_finished(_cycle: Any) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Judge(Generic[S]):
+class Judge(Generic[S]):  # noqa: UP046 - the inferred variance would be invariant
     """
     A service's pure decision functions, used both by the running service and by an auditor replaying the log.
 

@@ -11,7 +11,7 @@ import hashlib
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from thidua.clock import to_ms
 from thidua.contracts.envelope import (
@@ -37,8 +37,6 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key
     from thidua.log.entry import Entry
     from thidua.signing import ParsedJws
-
-S = TypeVar("S")
 
 
 class ChainHead(NamedTuple):
@@ -141,7 +139,7 @@ def recorded_event(entry: Entry) -> Event:
     return as_event(envelope, event_hash=event_hash, kid=kid, rx=datetime_from_ms(entry.rx_ms))
 
 
-class ServiceState(Generic[S]):
+class ServiceState[S]:
     """
     The state and indexes that one service decides on, built from all log entries up to ``position``.
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Mapping
 from functools import cache, lru_cache
 from types import MappingProxyType
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from thidua.contracts import CONTRACTS, Event, EventData
 from thidua.contracts.units import ClockCorrected, InvitationIssued
@@ -14,8 +14,6 @@ from thidua.deciding.evolve import HANDLED_EVENT_TYPES, evolve_registry
 from thidua.deciding.judge import Judge
 from thidua.deciding.judge_versions import version_in_force
 from thidua.deciding.registry import Key, Registry
-
-S = TypeVar("S")
 
 
 def touched(event: Event) -> tuple[str, ...]:
@@ -52,7 +50,7 @@ class CycleAtRestError(LookupError):
         self.subject = subject
 
 
-class Folded(Generic[S]):
+class Folded[S]:
     """
     One service's current state of every subject, computed from recorded events.
 
@@ -218,7 +216,7 @@ class Folded(Generic[S]):
         return tuple(self.cycles)
 
 
-class NotedView(Generic[S]):
+class NotedView[S]:
     """
     A read-only view of the state (:class:`thidua.deciding.View`) that tracks which subjects are read.
 

@@ -173,7 +173,7 @@ def parse_events(text: str, name: object = "-") -> list[RawEvent]:
     """Parse the events in *text*, in any format that :func:`read_events` accepts."""
     try:
         document = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         lines = enumerate(text.split("\n"), 1)
         events = [
             _event_from_line(line.strip(), number, name) for number, line in lines if line.strip()
@@ -226,7 +226,7 @@ def _event_from_dict(value: dict[str, Any], number: int, name: object) -> RawEve
         return RawEvent(
             type=value["type"], subject=value["subject"], data=value["data"], attributes=attributes
         )
-    except (KeyError, ValidationError):
+    except KeyError, ValidationError:
         raise EventsFileError(name, number, "type, subject, data") from None
 
 

@@ -6,7 +6,7 @@ from collections import Counter
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from thidua.deciding.same_name import name_identity
 from thidua.honours.evaluation import evaluate, is_exempt, title_reward
@@ -18,7 +18,6 @@ if TYPE_CHECKING:
     from thidua.honours.frozen import DecidedRecord, FrozenSheet
     from thidua.honours.records import Record
 
-_Key = TypeVar("_Key")
 _IDENTITIES: Final[tuple[Callable[[Record], Hashable], ...]] = (
     lambda record: record.code.casefold(),
     lambda record: (name_identity(record.name), record.birth, name_identity(record.division)),
@@ -36,11 +35,11 @@ def may_be_same(one: Record, other: Record) -> bool:
     return not (one.birth and other.birth) or one.birth[-4:] == other.birth[-4:]
 
 
-def match_records(rows: Mapping[int, Record], records: Mapping[_Key, Record]) -> dict[int, _Key]:
+def match_records[Key](rows: Mapping[int, Record], records: Mapping[Key, Record]) -> dict[int, Key]:
     """Return the key among *records* of each of the *rows* that only one of them can be."""
-    found: dict[int, _Key] = {}
+    found: dict[int, Key] = {}
     for identity in _IDENTITIES:
-        groups: dict[Hashable, tuple[list[int], list[_Key]]] = {}
+        groups: dict[Hashable, tuple[list[int], list[Key]]] = {}
         for number, record in rows.items():
             if number not in found and (value := identity(record)) != "":
                 groups.setdefault((record.recipient, value), ([], []))[0].append(number)

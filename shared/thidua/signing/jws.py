@@ -150,7 +150,7 @@ def read_accepted_jws(token: bytes) -> tuple[str, str, bytes]:
     header, _, payload = signing_input.partition(b".")
     try:
         return _parse_header(header, TYP).kid, event_hash(signing_input), decode_base64url(payload)
-    except (MalformedError, ValueError):
+    except MalformedError, ValueError:
         parse_jws(token)
         raise
 

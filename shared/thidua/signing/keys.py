@@ -157,7 +157,7 @@ class SigningKey:
         password = None if passphrase is None else normalize("NFC", passphrase).encode()
         try:
             private = load_pem_private_key(pem, password)
-        except (ValueError, TypeError, UnsupportedAlgorithm):
+        except ValueError, TypeError, UnsupportedAlgorithm:
             raise _invalid_key_error(
                 given=Shape.ANOTHER_FILE, expected=Shape.UNENCRYPTED_PRIVATE_KEY_IN_PEM
             ) from None
@@ -234,7 +234,7 @@ def _load_public_key(spki: str, alg: Algorithm | str) -> VerifyingKey:
     try:
         der = decode_base64url(spki)
         public = load_der_public_key(der)
-    except (ValueError, TypeError, UnsupportedAlgorithm):
+    except ValueError, TypeError, UnsupportedAlgorithm:
         raise _invalid_key_error(given=Shape.OTHER_TEXT, expected=Shape.SPKI_IN_BASE64URL) from None
     check = _build_verifier(public, alg)
     if public.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo) != der:

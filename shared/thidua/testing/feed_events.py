@@ -22,7 +22,7 @@ _UNIT: Final = "LCA"
 _TIME: Final = datetime.fromisoformat("2020-11-21T09:00:00+07:00")
 
 
-def feed_event(
+def feed_event[DataT: EventData](
     data: DataT,
     subject: str,
     *,

@@ -128,7 +128,7 @@ def claimed_policy(log_key: bytes, first_entry: bytes) -> Policy:
     """Return the public keys that an archive states for itself. They must not be trusted until they match a known fingerprint."""
     try:
         opened = recorded_event(read_entry(1, first_entry)).data
-    except (ThiduaError, EnvelopeError, FormError):
+    except ThiduaError, EnvelopeError, FormError:
         opened = None
     if not isinstance(opened, LogOpened):
         raise ArchiveFaultError(

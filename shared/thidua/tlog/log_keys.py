@@ -36,7 +36,7 @@ def read_log_keys(folder: Path) -> tuple[NoteKey, ...]:
     """Return the keys that *folder* lists, or none if it has no readable list."""
     try:
         return parse_log_keys(read_inside(folder, LOG_KEYS, MOST_NOTE_BYTES))
-    except (ArchiveUnreadableError, ArchiveFaultError):
+    except ArchiveUnreadableError, ArchiveFaultError:
         return ()
 
 

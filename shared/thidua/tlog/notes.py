@@ -44,7 +44,7 @@ def _encode_base64(raw: bytes) -> str:
 def _decode_base64(text: str, where: str) -> bytes:
     try:
         raw = base64.b64decode(text, validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         raise ArchiveFaultError(where, "base64", ascii(text[:40])) from None
     if _encode_base64(raw) != text:
         raise ArchiveFaultError(where, "canonical base64", ascii(text[:40]))
@@ -100,7 +100,7 @@ class NoteKey(NamedTuple):
         try:
             spki = encode_base64url(_ED25519_SPKI + self.public)
             VerifyingKey.from_spki(spki, Algorithm.EDDSA).verify(signature, message)
-        except (SignatureError, MalformedError):
+        except SignatureError, MalformedError:
             raise ArchiveFaultError(
                 f"signature of {self.name}", "a signature by its key", "another"
             ) from None

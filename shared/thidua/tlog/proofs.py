@@ -81,7 +81,7 @@ def read_proof(text: bytes | str) -> EntryProof:
 def _decode_hash(line: str) -> bytes:
     try:
         raw = base64.b64decode(line, validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         raw = b""
     if len(raw) != HASH_SIZE or base64.b64encode(raw).decode() != line:
         raise ArchiveFaultError("tlog-proof", "hashes in base64", ascii(line[:60]))

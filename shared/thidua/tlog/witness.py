@@ -128,7 +128,7 @@ def read_request(raw: bytes) -> tuple[int, tuple[bytes, ...], Checkpoint]:
         raise ArchiveFaultError("request", f"at most {MOST_HASHES} hashes", f"{len(lines)}")
     try:
         proof = tuple(base64.b64decode(line, validate=True) for line in lines)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         raise ArchiveFaultError("request", "hashes in base64", ascii(head[:60])) from None
     if any(len(digest) != HASH_SIZE for digest in proof):
         raise ArchiveFaultError("request", "hashes of 32 bytes", "others")

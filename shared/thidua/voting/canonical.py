@@ -69,7 +69,7 @@ def parse(text: str, path: str) -> Any:
             parse_float=reject_non_integer,
             parse_constant=reject_non_integer,
         )
-    except (json.JSONDecodeError, RecursionError):
+    except json.JSONDecodeError, RecursionError:
         raise BallotFaultError(path, "JSON", shown(text)) from None
 
 

@@ -74,7 +74,7 @@ def open_share(
     key = _derive_key(group, uuid, route, sealed.ephemeral, shared)
     try:
         share = ChaCha20Poly1305(key).decrypt(_NONCE, b64decode(sealed.box, validate=True), None)
-    except (InvalidTag, ValueError):
+    except InvalidTag, ValueError:
         raise BallotFaultError(
             f"shares/{route[0]}", Shape.BOX_CLOSED_FOR_THIS_TRUSTEE, Shape.ANOTHER_VALUE
         ) from None

@@ -12,7 +12,7 @@ from copy import deepcopy
 from datetime import date
 from functools import cache
 from importlib.resources import files
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, TypeAdapter
 
@@ -108,7 +108,6 @@ class _HolidayCalendars(_LegalDataModel):
     years: dict[int, Calendar]
 
 
-_D = TypeVar("_D", bound=Dated)
 _REGIMES: Final = TypeAdapter(tuple[Regime, ...])
 _SALARIES: Final = TypeAdapter(tuple[Salary, ...])
 
@@ -164,7 +163,8 @@ def starting_point(
     event: Literal["organisation", "regulation", "rulebook"], template: str = USUAL
 ) -> dict[str, Any]:
     """Return the default form values that a cluster template provides for a first organisation, regulation or rulebook."""
-    return deepcopy(getattr(templates()[template], event))
+    values: dict[str, Any] = getattr(templates()[template], event)
+    return deepcopy(values)
 
 
 def template_with(titles: Collection[str]) -> str:
@@ -187,7 +187,7 @@ def _template_sort_key(code: str) -> tuple[bool, str]:
     return code != USUAL, code
 
 
-def _latest_in_force(rows: Iterable[_D], day: date) -> _D | None:
+def _latest_in_force[D: Dated](rows: Iterable[D], day: date) -> D | None:
     return next((row for row in reversed([*rows]) if row.holds(day)), None)
 
 

@@ -143,10 +143,12 @@ class RedisLog:
         drained = ("", "", "") if drain is None else (drain.publisher, drain.expected, drain.new)
         traces = _pack_traces(items)
         expected = self.watch.expected_ms()
-        clock = ("", "") if expected is None else (expected, MOST_APART_MS)
+        clock: tuple[str | int, ...] = ("", "") if expected is None else (expected, MOST_APART_MS)
         # Items are joined into two arguments because each argument costs the client a microsecond.
         arguments: list[bytes | str | int] = [
-            *(names.prefix, int(sandbox), *clock),
+            names.prefix,
+            int(sandbox),
+            *clock,
             *(*drained, most, traces),
             "".join(
                 [f"{item.service} {item.subject} {item.rx_ms} {item.kind}\n" for item in items]
@@ -282,7 +284,7 @@ class RedisLog:
             pipe.info("server")
             pipe.get(self.names.open)
             followed, *offsets, last, info, opened_for = await pipe.execute()
-        counts = map(_parse_pending, offsets[::2], offsets[1::2])
+        counts = map(_parse_pending, offsets[::2], offsets[1::2], strict=False)
         return _Progress(
             followed=_parse_followed(followed),
             pending=dict(zip(services, counts, strict=True)),

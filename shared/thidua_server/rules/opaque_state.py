@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from thidua.deciding.state import Folded
 
-S = TypeVar("S")
 
-
-class OpaqueState(Generic[S]):
+class OpaqueState[S]:
     """The state of the service whose cycles have the type ``S``."""
 
     __slots__ = ("fold",)
@@ -23,6 +21,6 @@ class OpaqueState(Generic[S]):
         return self.fold.version()
 
 
-def unwrap(state: OpaqueState[S]) -> Folded[S]:
+def unwrap[S](state: OpaqueState[S]) -> Folded[S]:
     """Return the readable state. This is not a method, so that an import rule can keep it from the portal."""
     return state.fold

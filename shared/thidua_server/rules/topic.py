@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from thidua.contracts import Event, EventData
 from thidua.deciding.judge import role_required
@@ -14,13 +14,11 @@ from thidua_server.rules.corrections import unknown_item_refusal
 if TYPE_CHECKING:
     from thidua.deciding.judge import Judgement, Refused
 
-CycleT = TypeVar("CycleT")
-ContextT = TypeVar("ContextT")
 DataT = TypeVar("DataT", bound=EventData)
 
 
 @dataclass(frozen=True)
-class Topic(Generic[CycleT, ContextT, DataT]):
+class Topic[CycleT, ContextT, DataT: EventData]:
     """
     A group of event types (``DataT``) with their rules, for a service's state of a cycle and its context of a decision.
 
@@ -74,12 +72,14 @@ class Topic(Generic[CycleT, ContextT, DataT]):
         return self.check_change(item, context) or self.check_withdrawable(item, context)
 
 
-def only_generated(*kinds: type[DataT]) -> dict[type[DataT], Callable[[DataT, object], Refused]]:
+def only_generated[DataT: EventData](
+    *kinds: type[DataT],
+) -> dict[type[DataT], Callable[[DataT, object], Refused]]:
     """Return the rules of event types that only the service itself may generate, which refuse every publisher."""
     return dict.fromkeys(kinds, lambda data, _context: role_required(data.ROLES, frozenset()))
 
 
-def actions_of_topics(
+def actions_of_topics[CycleT, ContextT](
     topics: Collection[Topic[CycleT, ContextT, Any]],
     context: ContextT,
     unit: str | None,
@@ -100,14 +100,14 @@ def actions_of_topics(
         yield from topic.officer_actions(context)
 
 
-def topics_by_event(
+def topics_by_event[CycleT, ContextT](
     topics: Iterable[Topic[CycleT, ContextT, Any]],
 ) -> dict[type[EventData], Topic[CycleT, ContextT, Any]]:
     """Return the topic that decides each event type. The key guarantees the type of the data, hence ``Any``."""
     return {kind: topic for topic in topics for kind in topic.rules}
 
 
-def followers_by_event(
+def followers_by_event[CycleT](
     topics: Collection[Topic[CycleT, Any, Any]],
 ) -> dict[type[EventData], tuple[Topic[CycleT, Any, Any], ...]]:
     """Return, for each event type, the topics whose ``evolve`` receives it, in the order of *topics*."""

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import structlog
 from faststream.asgi import AsgiFastStream, AsgiResponse, AsyncAPIRoute, get, make_ping_asgi
@@ -40,7 +40,6 @@ if TYPE_CHECKING:
     from thidua.deciding import Judge
     from thidua.log import EventLog
 
-S = TypeVar("S")
 log = structlog.get_logger(__name__)
 
 TICK_SECONDS = 0.25
@@ -101,7 +100,7 @@ class DecidingService:
                     stream_ids = [item.id for item in batch.items]
                     await require_issued(self.loop.log, self.loop.judge.service, stream_ids)
                 await self.loop.consume(batch.items, batch.traces)
-            except (RedisError, OSError):
+            except RedisError, OSError:
                 self._reply_lost = True
                 raise
             await self.loop.wake(self._clock.now_ms())
@@ -140,7 +139,7 @@ class DecidingService:
                     loop.repeat_wake_ups()
 
 
-def new_decision_loop(
+def new_decision_loop[S](
     judge: Judge[S], event_log: EventLog, settings: ServiceSettings
 ) -> DecisionLoop[S]:
     """Return the loop that asks *judge* about each event, and appends its decision to *event_log*."""

@@ -81,7 +81,7 @@ class Batch:
         header, _, body = content.partition(b"\n")
         try:
             clock = {name: int(ms) for name, ms in json.loads(header)["clock"].items()}
-        except (ValueError, LookupError, TypeError, AttributeError):
+        except ValueError, LookupError, TypeError, AttributeError:
             clock = {}
         batch = cls(first, tuple(body.split(b"\n")[:-1]), clock)
         if not batch.entries or batch.to_bytes() != content:
@@ -114,7 +114,7 @@ class CommitPoint:
         try:
             document = json.loads(content)
             origin, identity = document["origin"], bytes.fromhex(document["id"]).hex()
-        except (ValueError, LookupError, TypeError):
+        except ValueError, LookupError, TypeError:
             raise CommitPointError(f"{IDENTITY} bị hỏng", f"{IDENTITY} is damaged") from None
         if origin != self.origin:
             raise CommitPointError(f"kho giữ sổ khác: {origin}", f"it holds another log: {origin}")
@@ -188,7 +188,7 @@ class CommitPoint:
                 return None if found is None else self.batch_at(found)
             window *= 10
 
-    def batches(self, after: int = 0) -> Generator[Batch, None, None]:
+    def batches(self, after: int = 0) -> Generator[Batch]:
         """Yield all entries after position *after* in batches. Raise :class:`CommitPointError` at a gap."""
         start = self.last_batch_from(after) if after else None
         if start is not None and start.last > after:

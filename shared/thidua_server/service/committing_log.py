@@ -99,7 +99,7 @@ class CommittingLog(WholeLog):
         try:
             with self._recording_faults():
                 answer = await self._commit_and_append(request)
-        except (BucketUnavailableError, StopError):
+        except BucketUnavailableError, StopError:
             return GateClosed(self.fault or "")
         if isinstance(answer, Appended):
             self._has_turn = False

@@ -19,7 +19,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, nullcontext
 from functools import partial
 from itertools import dropwhile
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 import structlog
 
@@ -73,7 +73,6 @@ if TYPE_CHECKING:
     from thidua_server.redis_log.entry_index import EntryIndex
     from thidua_server.service.tracing import Tracing
 
-S = TypeVar("S")
 T = TypeVar("T")
 log = structlog.get_logger(__name__)
 
@@ -83,7 +82,7 @@ CHUNK_BYTES = 256_000
 """The maximum bytes of events per batch. A secret vote is 45 kB and takes 0.1 s, so other tasks wait 0.5 s at most."""
 
 
-class DecisionLoop(Generic[S]):
+class DecisionLoop[S]:
     """
     The loop in which one service reads queued events, accepts or refuses them, and appends the results to the log.
 

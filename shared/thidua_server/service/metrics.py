@@ -138,7 +138,7 @@ class Metrics(Figures):
             info = await event_log.client.info()
             committed = await event_log.client.hget(event_log.names.offsets, "committed")
             seconds, micros = await event_log.client.time()
-        except (RedisError, OSError):
+        except RedisError, OSError:
             return
         self._redis_up.set(1)
         self._gate.set(gate.is_open)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 import structlog
 
@@ -19,8 +19,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, MutableMapping
 
 log = structlog.get_logger(__name__)
-
-_App = TypeVar("_App")
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,9 +100,9 @@ def rejections() -> tuple[Rejection, ...]:
     return _REJECTIONS.get()
 
 
-def create_without_invalid_features(
-    create: Callable[[], _App], environment: MutableMapping[str, str]
-) -> _App:
+def create_without_invalid_features[App](
+    create: Callable[[], App], environment: MutableMapping[str, str]
+) -> App:
     """
     Call *create*, and again after turning off in *environment* each feature whose setting it rejects.
 

@@ -7,7 +7,7 @@ They are read from the log through its index when the service needs them to acce
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, Final, TypeVar
 
 from thidua.contracts.envelope import Envelope, FormError
 from thidua.contracts.units import ClockCorrected
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from thidua_server.redis_log.entry_index import EntryIndex
     from thidua_server.redis_log.redis_log import RedisLog
 
-S = TypeVar("S")
 T = TypeVar("T")
 
 LATEST: Final = 10_000
@@ -56,7 +55,7 @@ def retry_if_archive_unreachable() -> Iterator[None]:
         raise NotRecalledError(message_of(error)) from None
 
 
-class HistoryLoader(Generic[S]):
+class HistoryLoader[S]:
     """The loader that reads finished cycles and old events from the log into a service's in-memory state."""
 
     def __init__(self, knowledge: ServiceState[S], log: RedisLog, index: EntryIndex) -> None:

@@ -129,7 +129,7 @@ class PrimaryPool(SentinelConnectionPool):
         }
         super().__init__(  # type: ignore[no-untyped-call]  # redis-py has no annotations here
             url.master_name,
-            Sentinel(url.sentinels, sentinel_kwargs=sentinel_options),  # type: ignore[no-untyped-call]  # as above
+            Sentinel(url.sentinels, sentinel_kwargs=sentinel_options),
             connection_class=_PrimaryTlsConnection if url.uses_tls else _PrimaryConnection,
             **options | {"socket_connect_timeout": CONNECT_SECONDS} | url.primary_options,
         )

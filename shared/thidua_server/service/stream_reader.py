@@ -168,7 +168,7 @@ async def why_not_ready(
     try:
         if await broker.ping(1.0):
             closed = await event_log.why_closed(position) or await event_log.why_not_written()
-    except (RedisConnectionError, RedisTimeoutError):
+    except RedisConnectionError, RedisTimeoutError:
         closed = REDIS_SILENT
     reasons = [
         closed,

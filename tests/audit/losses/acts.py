@@ -22,7 +22,7 @@ class Act:
     attributes: dict = field(default_factory=dict)
     kid: str | None = None
     """The signing key, if it is not the office's first."""
-    target: "Act | None" = None
+    target: Act | None = None
     """The act whose position in the log a withholding names."""
 
     @property

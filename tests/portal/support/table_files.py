@@ -29,7 +29,7 @@ def _typed(text):
     """Return what Excel stores for typed text."""
     try:
         return float(text.replace(",", ".")) if text[-1].isdecimal() else text
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return text or None
 
 

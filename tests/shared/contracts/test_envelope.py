@@ -152,7 +152,7 @@ def test_whatever_stands_in_an_envelopes_place_is_read_or_one_of_two_errors(
 ) -> None:
     try:
         envelope = read_envelope(payload(**{member: value}))
-    except (EnvelopeError, FormError):
+    except EnvelopeError, FormError:
         return
     assert isinstance(envelope, Envelope)
     assert envelope.type in CONTRACTS

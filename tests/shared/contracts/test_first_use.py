@@ -20,15 +20,6 @@ def test_first_use_does_not_read_the_callers_variables():
     assert Tally(votes=7).votes == 7
 
 
-def test_first_use_may_be_in_a_comprehension_whose_variable_a_closure_shares():
-    class Vote(Value):
-        unit: str
-
-    # Reading the variables of this frame crashes Python 3.13.0 to 3.13.2.
-    votes = [Vote(unit=unit) for unit in ("LCA", "HGI")]
-    assert [any(vote.unit == unit for vote in votes) for unit in ("HGI", "CBG")] == [True, False]
-
-
 def test_a_model_may_still_name_a_local_class_that_is_defined_after_it():
     class Used(Value):
         part: Part

@@ -97,7 +97,7 @@ def test_however_often_it_is_killed_and_whatever_it_is_shown_a_trustee_never_ope
                 published.add(
                     trustee(folder).decrypt(HELD.election, TALLIES[which], PASSPHRASE, dying(alive))
                 )
-            except (Killed, SecondTallyError):
+            except Killed, SecondTallyError:
                 continue
         assert len(published) <= 1
         assert all(len(tally_of(text)) == 1 for text in published)

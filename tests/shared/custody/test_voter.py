@@ -116,7 +116,7 @@ def test_whatever_a_voter_does_no_ballot_is_both_cast_and_shown(steps: list[str]
                     case _:
                         desk.open(tracker, PASSPHRASE)
                         shown.add(tracker)
-            except (ThiduaError, Killed):
+            except ThiduaError, Killed:
                 continue
         assert not cast & shown
 

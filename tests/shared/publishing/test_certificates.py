@@ -122,7 +122,6 @@ def test_a_ca_without_key_usage_is_refused_and_works_once_issued_as_advised(url)
         command = ["openssl", "req", "-x509", "-key", "site.pem", "-out", "own.pem"]
         subprocess.run([*command, "-subj", "/C=VN/CN=Example CA", *options], check=True)
         tls = ssl.create_default_context(cafile="own.pem")
-        tls.verify_flags |= ssl.VERIFY_X509_STRICT  # The default from Python 3.13 on
         with httpx.Client(transport=Transport(tls)) as http:
             return http.get(url).status_code
 

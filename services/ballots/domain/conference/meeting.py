@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from functools import wraps
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Self, TypeVar
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Self
 
 from services.ballots.domain.conference.standing import may_review_year, meetings_of_kind
 from services.ballots.domain.event_context import (
@@ -99,16 +99,15 @@ class State:
         )
 
 
-_DataT = TypeVar("_DataT", bound=Events)
-_Rule = Callable[[_DataT, EventContext], Judgement]
-_ConferenceRule = Callable[[_DataT, EventContext, Conference], Judgement]
+type _Rule[DataT] = Callable[[DataT, EventContext], Judgement]
+type _ConferenceRule[DataT] = Callable[[DataT, EventContext, Conference], Judgement]
 
 
-def _of_conference(rule: _ConferenceRule[_DataT]) -> _Rule[_DataT]:
+def _of_conference[DataT: Events](rule: _ConferenceRule[DataT]) -> _Rule[DataT]:
     """Give *rule* the conference that its event names, or refuse the event if there is none."""
 
     @wraps(rule)
-    def decide(data: _DataT, context: EventContext) -> Judgement:
+    def decide(data: DataT, context: EventContext) -> Judgement:
         if conference := context.cycle.conferences.get(data.conference):
             return rule(data, context, conference)
         facts = {"what": Phrase.CONFERENCE, "given": data.conference}

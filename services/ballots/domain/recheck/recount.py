@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from services.ballots.domain.event_context import OfficeHoldersAndSeats, departed_nominees
 from services.ballots.domain.nominations.eligibility import OFFICES
@@ -38,8 +38,6 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
     from services.ballots.domain.voting.ballot import Ballot
     from thidua.contracts.topics.voting import RecheckCause
-
-_Data = TypeVar("_Data", bound=EventData)
 
 
 @dataclass(frozen=True)
@@ -277,7 +275,7 @@ def _held(data: b.ProposalRecorded) -> Proposal:
     return Proposal(data.title, data.unit, data.order, data.ballot)
 
 
-def _of_type(kind: type[_Data], events: list[EventData]) -> list[_Data]:
+def _of_type[Data: EventData](kind: type[Data], events: list[EventData]) -> list[Data]:
     return [data for data in events if isinstance(data, kind)]
 
 

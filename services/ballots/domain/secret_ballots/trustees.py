@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import wraps
-from typing import TYPE_CHECKING, Final, TypeVar, cast
+from typing import TYPE_CHECKING, Final, cast
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.secret_ballots.crypto_records import (
@@ -55,16 +55,15 @@ _KeyEvent = s.TrusteeCommitted | s.TrusteePublished | s.TrusteeSharesSealed | s.
 
 
 _Derived = s.ElectionFixed | s.ResultPublished
-_DataT = TypeVar("_DataT", bound=s.TrusteeEvent)
 
 
-def _by_trustee(
-    rule: Callable[[_DataT, EventContext, Election, Place], Judgement],
-) -> Callable[[_DataT, EventContext], Judgement]:
+def _by_trustee[DataT: s.TrusteeEvent](
+    rule: Callable[[DataT, EventContext, Election, Place], Judgement],
+) -> Callable[[DataT, EventContext], Judgement]:
     """Give *rule* the election and the trustee's place, if the publisher holds that key share. A failed proof is a refusal."""
 
     @wraps(rule)
-    def decide(data: _DataT, context: EventContext) -> Judgement:
+    def decide(data: DataT, context: EventContext) -> Judgement:
         election, source = context.cycle.elections.get(data.ballot), context.event.source
         if election is None:
             return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})

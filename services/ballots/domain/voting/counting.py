@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import wraps
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.conference.meeting import Conference
 from services.ballots.domain.event_context import (
@@ -32,16 +32,13 @@ Events = (
 )
 
 
-_DataT = TypeVar("_DataT", bound=Events)
-
-
-def _by_counting_board(
-    rule: Callable[[_DataT, EventContext, Ballot, Conference], Judgement],
-) -> Callable[[_DataT, EventContext], Judgement]:
+def _by_counting_board[DataT: Events](
+    rule: Callable[[DataT, EventContext, Ballot, Conference], Judgement],
+) -> Callable[[DataT, EventContext], Judgement]:
     """Give *rule* the open paper ballot and its conference, if the publisher is the unit of a member of its board."""
 
     @wraps(rule)
-    def decide(data: _DataT, context: EventContext) -> Judgement:
+    def decide(data: DataT, context: EventContext) -> Judgement:
         ballot = context.cycle.ballots.get(data.ballot)
         if ballot is None:
             return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})

@@ -157,5 +157,5 @@ class BackupFolder:
         try:
             with os.scandir(self.path) as entries:
                 return list(entries)
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             return []

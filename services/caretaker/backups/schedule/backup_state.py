@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Final, Literal, TypeVar, get_args
+from typing import TYPE_CHECKING, Annotated, Final, Literal, get_args
 
 from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, ValidationError
 
@@ -179,14 +179,13 @@ class BucketRotation(_Record):
     failure: str | None = None
 
 
-R = TypeVar("R", Schedule, Copies, EvidenceGaps, BucketRotation)
-
-
-def read_record(kind: type[R], path: Path, log: str) -> R | None:
+def read_record[R: (Schedule, Copies, EvidenceGaps, BucketRotation)](
+    kind: type[R], path: Path, log: str
+) -> R | None:
     """Read a record, or return ``None`` if it is missing, invalid or about another log. Other read errors propagate."""
     try:
         record = kind.model_validate_json(path.read_bytes())
-    except (FileNotFoundError, NotADirectoryError, ValidationError):
+    except FileNotFoundError, NotADirectoryError, ValidationError:
         return None
     return record if record.log == log else None
 

@@ -7,7 +7,7 @@ from contextlib import suppress
 from datetime import timedelta
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from services.caretaker.backups.destination import WrongFolderError, is_confirmed
 from services.caretaker.backups.retention import BackupName, oldest_first
@@ -55,7 +55,6 @@ _UNREADABLE: Final = (
     ArchiveFaultError,
     ArchiveUnreadableError,
 )
-T = TypeVar("T")
 
 
 class BackupStatus:
@@ -112,7 +111,7 @@ def report_backups(
         return BackupReport(problems={STATE_UNKNOWN: concat(message, ": ", error)})
 
 
-def read_folder(scheduler: BackupScheduler, read: Callable[[], T]) -> T:
+def read_folder[T](scheduler: BackupScheduler, read: Callable[[], T]) -> T:
     """Return the result of *read*; raise ``FolderSilentError`` unless the backup folder answers in time for a status."""
     if (folder := scheduler.settings.backup_dir) is None:
         return read()

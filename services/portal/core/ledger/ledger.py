@@ -226,7 +226,7 @@ def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
     )
 
 
-def replay_subjects(
+def replay_subjects[S](
     judge: Judge[S], entries: Iterable[tuple[int, bytes]], subjects: set[str]
 ) -> OpaqueState[S]:
     """Return one service's state of *subjects* after the recorded *entries*, for a reader that has its own log position."""

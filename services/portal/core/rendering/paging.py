@@ -3,20 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Annotated, Generic, TypeVar
+from typing import TYPE_CHECKING, Annotated
 
 from fastapi import Query
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-T = TypeVar("T")
 
 PageNumber = Annotated[int, Query(alias="trang", ge=1)]
 
 
 @dataclass(frozen=True, slots=True)
-class ListPage(Generic[T]):
+class ListPage[T]:
     """One page of a list: its items, its number, the number of pages and the length of the whole list."""
 
     items: Sequence[T]
@@ -25,7 +24,7 @@ class ListPage(Generic[T]):
     total: int
 
 
-def paginate(items: Sequence[T], number: int, size: int) -> ListPage[T]:
+def paginate[T](items: Sequence[T], number: int, size: int) -> ListPage[T]:
     """Return the page with the given number, or the last page if the list is shorter."""
     pages = max(1, -(-len(items) // size))
     number = min(number, pages)

@@ -23,7 +23,7 @@ E = TypeVar("E", bound="EventData")
 E_co = TypeVar("E_co", bound="EventData", covariant=True)
 
 
-class RecordedItem(NamedTuple, Generic[E_co]):
+class RecordedItem(NamedTuple, Generic[E_co]):  # noqa: UP046 - the inferred variance would be invariant
     """The latest event about one item of a year, with its log position and the item's date and origin."""
 
     position: int
@@ -103,7 +103,7 @@ class RecordedYear:
         return {event.hash: position for event, position in events if event is not None}
 
 
-def _data_of(event: Event, kind: type[E]) -> E:
+def _data_of[E: "EventData"](event: Event, kind: type[E]) -> E:
     if not isinstance(event.data, kind):
         raise TypeError(f"The event {event.hash} is no {kind.__name__}.")
     return event.data

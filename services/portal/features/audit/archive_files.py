@@ -44,7 +44,7 @@ class ArchiveFiles(StaticFiles):
                 raise
             try:
                 return await asyncio.to_thread(self._generate, path, scope)
-            except (ArchiveUnreadableError, ArchiveFaultError):
+            except ArchiveUnreadableError, ArchiveFaultError:
                 raise error from None
 
     def file_response(self, full_path: Any, *args: Any, **kwargs: Any) -> Response:

@@ -59,7 +59,7 @@ def parse_receipt_claim(text: str) -> ReceiptClaim | None:
         if stripped.startswith("{"):
             return _claim_from_json(json.loads(stripped))
         return ReceiptClaim(parse_jws(stripped.encode()).hash)
-    except (RejectError, ValueError, RecursionError):
+    except RejectError, ValueError, RecursionError:
         return _claim_from_signed_receipt(stripped)
 
 
@@ -82,7 +82,7 @@ def check_receipt(read: ReadSnapshot, archive: SealedLog, text: str) -> CheckedR
 def _claim_from_signed_receipt(text: str) -> ReceiptClaim | None:
     try:
         receipt = parse_receipt(text.encode()).receipt
-    except (RejectError, ValueError):
+    except RejectError, ValueError:
         return None
     return ReceiptClaim(receipt.hash, receipt.position, receipt.entry_hash, receipt.tracker)
 

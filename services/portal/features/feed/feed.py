@@ -96,7 +96,7 @@ def add_feed(app: FastAPI, watcher: LogWatcher) -> None:
             batch = await polls.read(query.after, wanted, query.limit, query.wait)
         except InvalidParameterError as error:
             return _problem_response(Code.PARAMETER_INVALID, error.facts)
-        except (TakedownsPendingError, CursorAheadError):
+        except TakedownsPendingError, CursorAheadError:
             return _problem_response(Code.BUSY, {"seconds": RETRY_SECONDS})
         except HistoryLostError as error:
             return _problem_response(Code.HISTORY_LOST, {"given": error.cursor})

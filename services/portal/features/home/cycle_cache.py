@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from services.reporting.projections.log.entries import snapshot_day
 from services.reporting.projections.log.timeline import subjects_after_position
@@ -13,10 +13,8 @@ if TYPE_CHECKING:
 
     from services.reporting.engine.snapshot import ReadSnapshot
 
-T = TypeVar("T")
 
-
-class CycleCache(Generic[T]):
+class CycleCache[T]:
     """
     One value for each cycle.
 

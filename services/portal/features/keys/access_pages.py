@@ -102,7 +102,7 @@ class PortalAccessCallbacks:
                     page = await asyncio.to_thread(
                         render, in_place=True, has_form=scope["method"] == "POST"
                     )
-                except (ThiduaError, SQLAlchemyError):
+                except ThiduaError, SQLAlchemyError:
                     return await problem_response(scope, document)
                 page.status_code = HTTPStatus.UNAUTHORIZED
                 return page

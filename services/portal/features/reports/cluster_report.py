@@ -146,7 +146,7 @@ def _member_summaries(data: DocumentData, figures: list[ReportedFigure]) -> list
         summary = reports[unit]["summary"] if unit in reports else None
         texts = (
             describe_missed_targets(data, figures, unit),
-            summary != PAPER_REPORT_SUMMARY and summary,
+            None if summary == PAPER_REPORT_SUMMARY else summary,
         )
         # A summary of several lines may be a numbered list, which starts on a line of its own.
         separator = "\n" if "\n" in (summary or "") else " "

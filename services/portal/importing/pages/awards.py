@@ -595,7 +595,7 @@ def _part_for_year(row: Row, cell: Cell, year: int) -> Cell:
     )
     if not (is_list and year in years and len(parts) == len(set(years)) == len(years) > 1):
         return cell
-    row.table.account.note_reading(cell.text, *map("{}: {}".format, years, parts))
+    row.table.account.note_reading(cell.text, *map("{}: {}".format, years, parts, strict=False))
     return cell._replace(text=parts[years.index(year)])
 
 

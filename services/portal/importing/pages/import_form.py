@@ -93,7 +93,7 @@ def decode_grids(packed: str) -> tuple[Grid, ...]:
     try:
         text = zlib.decompressobj().decompress(urlsafe_b64decode(packed), _MAX_UNPACKED)
         grids = _GRIDS.validate_json(text)
-    except (ValueError, zlib.error):
+    except ValueError, zlib.error:
         raise WorkbookError(SheetCode.FILE_DAMAGED) from None
     _check_size(grids)
     return grids

@@ -6,7 +6,7 @@ import json
 from contextlib import suppress
 from decimal import Decimal
 from itertools import count, groupby
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, cast
 
 from pydantic import ValidationError
 from pydantic_core import to_json
@@ -144,7 +144,11 @@ def _read_table(year: YearEditor, source: CriteriaOutline) -> ScoringTableV5 | N
     if items := reading.adjustment_items:
         known = [*earlier.adjustments.values()] if earlier else []
         values |= item_fields(_with_known_codes(items, known))
-        if any((x or 0) % values["step"] for item in items for x in (item.points, item.maximum)):
+        if any(
+            (x or 0) % cast("Decimal", values["step"])
+            for item in items
+            for x in (item.points, item.maximum)
+        ):
             values["step"] = _FINEST_STEP
     try:
         table = ScoringTableV5.model_validate_json(to_json(values, exclude_none=True))

@@ -101,7 +101,7 @@ async def read_upload(
                     fields[name] = (*fields.get(name, ()), value)
                 elif name == UPLOAD_FIELD:
                     files.append((value.filename or "", await value.read()))
-    except (MultiPartException, HTTPException, KeyError, ValueError):
+    except MultiPartException, HTTPException, KeyError, ValueError:
         return {}, []
     return fields, files
 

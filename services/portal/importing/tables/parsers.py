@@ -86,7 +86,7 @@ def _parse_grids(raw: bytes) -> tuple[Grid, ...] | Fault:
 
 def _check_form(
     raw: bytes, rules: Rules | None, unit: str | None, attach_later: bool
-) -> Generator[FormValidationResult, None, None]:
+) -> Generator[FormValidationResult]:
     names: dict[str, None] = {}
     needed: list[tuple[Kind, str | None]] = []
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from services.portal.importing.tables.answers import IGNORE, YES, table_key
 from services.portal.importing.tables.cells import Problem
@@ -17,7 +17,6 @@ if TYPE_CHECKING:
 
     from services.portal.importing.tables.tables import Table
 
-T = TypeVar("T")
 
 UNNAMED_SHEET: Final = re.compile(r"(?i:sheet|trang(?: tính)?)? ?\d*")
 
@@ -48,7 +47,7 @@ def _has_new_title(table: Table, previous: Table) -> bool:
     return not {cell.text for cell in table.titles} <= {cell.text for cell in previous.titles}
 
 
-def carried_over(table: Table, open_headings: Mapping[Table, T]) -> T | None:
+def carried_over[T](table: Table, open_headings: Mapping[Table, T]) -> T | None:
     """Return the headings that were open at the end of the previous part, if they apply to a table's first rows."""
     previous = table.previous
     if previous is None or _has_new_title(table, previous) or not open_headings.get(previous):

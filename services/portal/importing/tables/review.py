@@ -7,7 +7,7 @@ Structure comes first. While a table, column or row is in doubt, the doubts abou
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from services.portal.importing.tables.answers import TABLE_KEYS
 
@@ -16,13 +16,12 @@ if TYPE_CHECKING:
 
     from services.portal.importing.tables.account import Account, Control
 
-T = TypeVar("T")
 
 _MAX_READINGS: Final = 6
 
 
 @dataclass(frozen=True)
-class Review(Generic[T]):
+class Review[T]:
     """The last reading of an upload. Its account has both the user's ``answers`` and the guesses."""
 
     account: Account
@@ -46,7 +45,7 @@ class Review(Generic[T]):
         return any(doubt.is_structural for doubt in self.doubts.values())
 
 
-def review_upload(
+def review_upload[T](
     answers: Mapping[str, str], read: Callable[[Mapping[str, str]], tuple[Account, T]]
 ) -> Review[T]:
     """Call *read* with the user's answers, and again with each round of guesses, which may raise further doubts."""

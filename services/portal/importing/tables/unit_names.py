@@ -196,7 +196,7 @@ def _name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
         others = (
             normalise_words(getattr(other, field)).split() for other in units if other is not unit
         )
-        shared = (sum(takewhile(bool, map(eq, words, other))) for other in others)
+        shared = (sum(takewhile(bool, map(eq, words, other, strict=False))) for other in others)
         # Two words are kept, because one syllable or a number occurs in too many texts.
         start = min(max(shared, default=0), max(len(words) - 2, 0))
         spellings.add(" ".join(words[start:]))

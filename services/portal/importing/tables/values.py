@@ -10,7 +10,7 @@ import re
 from contextlib import suppress
 from decimal import Decimal
 from functools import lru_cache
-from typing import TYPE_CHECKING, Final, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.layout import normalise_words
@@ -20,7 +20,6 @@ from thidua.words.years import CALENDAR, SCHOOL, SCHOOL_FIRST_MONTH, YearKind
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-T = TypeVar("T")
 
 _YEAR: Final = r"(?:19|20)\d\d"
 _PERIOD: Final = re.compile(
@@ -54,7 +53,7 @@ _COUNT: Final = re.compile(r"\s*(\d{1,3})(?![\d/%]|[.,]\d)")
 _TOKEN: Final = re.compile(r"[^\W\d_]+|\d+|[%?<>≤≥~]")
 
 
-class Parsed(NamedTuple, Generic[T]):
+class Parsed[T](NamedTuple):
     """A value, and the text without the words that state it."""
 
     value: T
@@ -163,7 +162,7 @@ def parse_count(text: str) -> Parsed[int | None]:
     return Parsed(int(match[1]), _without(match)) if match else Parsed(None, text)
 
 
-def parse_term(text: str, terms: Mapping[str, T]) -> Parsed[T | None]:
+def parse_term[T](text: str, terms: Mapping[str, T]) -> Parsed[T | None]:
     """Parse the longest of *terms* that a text has. Their keys have no diacritics."""
     tokens = list(_TOKEN.finditer(text))
     words = [normalise_words(token[0]) or token[0] for token in tokens]

@@ -30,7 +30,7 @@ def source_positions(data: DocumentData) -> list[int]:
 
 def data_at_positions(
     data: DocumentData, stops: Iterable[int], planned: Sequence[ProjectedEntry] = ()
-) -> Generator[tuple[int, DocumentData], None, None]:
+) -> Generator[tuple[int, DocumentData]]:
     """
     Yield each position in *stops*, in log order, with the data as of that position. *planned* entries follow the log.
 

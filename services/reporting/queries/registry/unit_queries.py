@@ -235,7 +235,8 @@ def _first_listings(
         places, position = listings[row["authority"], row["cluster"]], row["position"]
         while position in originals:
             position = originals[position]
-        places[row["unit"]] = min(position, places.get(row["unit"], position))
+        first: int = position
+        places[row["unit"]] = min(first, places.get(row["unit"], first))
     return listings
 
 

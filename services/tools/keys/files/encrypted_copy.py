@@ -129,7 +129,7 @@ def _pack(folder: Path) -> bytes:
 
 
 def _unpack(packed: bytes, folder: Path) -> None:
-    # The extraction filters of tarfile need Python 3.11.4, which Debian 12 lacks.
+    # Only regular files are written: even tarfile's safest filter creates links.
     with tarfile.open(fileobj=io.BytesIO(packed), mode="r:") as archive:
         for member in archive:
             path = (folder / member.name).resolve()

@@ -70,7 +70,7 @@ def is_backup(folder: Path) -> bool:
         return True
     try:
         read_manifest(folder)
-    except (ArchiveFaultError, ArchiveUnreadableError):
+    except ArchiveFaultError, ArchiveUnreadableError:
         return False
     return True
 

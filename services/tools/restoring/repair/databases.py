@@ -120,5 +120,5 @@ def _is_damaged(path: Path, *, has_data: bool = False, pragma: str = "integrity_
     except sqlite3.OperationalError:
         # A lock or a full disk is no damage.
         return False
-    except (sqlite3.DatabaseError, UnicodeDecodeError):
+    except sqlite3.DatabaseError, UnicodeDecodeError:
         return True

@@ -66,7 +66,7 @@ def _usage_records(stores: Stores) -> Iterator[tuple[Path, FileUsageRecord | Non
         with suppress(OSError):
             try:
                 yield path, FileUsageRecord.from_json(path.read_bytes())
-            except (ValueError, TypeError):
+            except ValueError, TypeError:
                 yield path, None
 
 

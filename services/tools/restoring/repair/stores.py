@@ -176,7 +176,7 @@ def give_to_folder_owner(path: Path) -> None:
         os.chown(path, owner.st_uid, owner.st_gid)
 
 
-def read_scheduled(folder: Path, read: Callable[[list[Path]], T]) -> T | None:
+def read_scheduled[T](folder: Path, read: Callable[[list[Path]], T]) -> T | None:
     """
     Apply *read* to the scheduled backups in *folder*, newest first, or return ``None`` if it does not answer.
 

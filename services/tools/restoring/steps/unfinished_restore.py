@@ -75,7 +75,7 @@ def unfinished_position(archive: Path) -> int | None:
             sealed = read_checkpoint(
                 read_inside(archive / PUBLIC, CHECKPOINT, MOST_NOTE_BYTES)
             ).size
-    except (FileNotFoundError, ValueError, LookupError, ArchiveFaultError, ArchiveUnreadableError):
+    except FileNotFoundError, ValueError, LookupError, ArchiveFaultError, ArchiveUnreadableError:
         return None
     return position if sealed <= position else None
 

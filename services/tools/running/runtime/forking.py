@@ -71,7 +71,7 @@ class ForkedProcess:
             if self._code is None and self._channel.poll():
                 try:
                     self._code = self._channel.recv()
-                except (EOFError, ConnectionResetError):
+                except EOFError, ConnectionResetError:
                     self._code = UNKNOWN_EXIT
             return self._code
 
@@ -218,7 +218,7 @@ def _fork_on_request(control: Connection) -> None:
             continue
         try:
             channel = Connection(recv_handle(control))
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             break
         child = context.Process(target=_run_child, args=(channel, [control, *children.values()]))
         try:
@@ -257,11 +257,7 @@ def _run_child(channel: Connection, inherited: Iterable[Connection]) -> None:
     signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)
     sys.argv[1:] = request.arguments
     atexit.unregister(FORK_SERVER.stop)
-    try:
-        runpy.run_module(request.module, run_name="__main__", alter_sys=True)
-    finally:
-        # multiprocessing skips the exit handlers before Python 3.12.4.
-        atexit._run_exitfuncs()  # noqa: SLF001 - os._exit skips them
+    runpy.run_module(request.module, run_name="__main__", alter_sys=True)
 
 
 def _set_process_name(name: str) -> None:

@@ -163,7 +163,7 @@ class System:
         try:
             connection.request("GET", "/health/ready")
             return connection.getresponse().status == HTTPStatus.OK
-        except (OSError, HTTPException):
+        except OSError, HTTPException:
             return False
         finally:
             connection.close()

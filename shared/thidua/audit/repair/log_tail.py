@@ -76,7 +76,7 @@ def open_event(jws: ParsedJws | None, rx_ms: int) -> Event | None:
         return None
     try:
         return open_jws(jws, from_ms(rx_ms)).event
-    except (EnvelopeError, FormError):
+    except EnvelopeError, FormError:
         return None
 
 

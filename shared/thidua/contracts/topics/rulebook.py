@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Annotated, ClassVar, Literal, TypeVar, cast
+from typing import Annotated, ClassVar, Literal, cast
 
 from pydantic import Field, SerializeAsAny
 
@@ -492,17 +492,16 @@ class RulebookAdoptedV5(RulebookAdoptedV4):
         )
 
 
-_V = TypeVar("_V", bound=Value)
-
-
-def _convert_model_version(value: Value, kind: type[_V]) -> _V:
+def _convert_model_version[V: Value](value: Value, kind: type[V]) -> V:
     """Convert the model *value* to another version of its class, without validation; missing fields get their defaults."""
     shared = {
         name: getattr(value, name) for name in kind.model_fields if name in type(value).model_fields
     }
-    return cast("_V", kind.model_construct(value.model_fields_set & shared.keys(), **shared))
+    return cast("V", kind.model_construct(value.model_fields_set & shared.keys(), **shared))
 
 
-def _convert_scoring_table(table: ScoringTable, kind: type[_V], line_kind: type[Value]) -> _V:
+def _convert_scoring_table[V: Value](
+    table: ScoringTable, kind: type[V], line_kind: type[Value]
+) -> V:
     criteria = tuple(_convert_model_version(criterion, line_kind) for criterion in table.criteria)
     return _convert_model_version(table, kind).model_copy(update={"criteria": criteria})
