@@ -1,7 +1,7 @@
 """The manual's tests of a subscriber's handlers pass, without a server."""
 
-import runpy
 import sys
+from importlib import import_module
 
 import pytest
 
@@ -19,8 +19,8 @@ def manual_tests(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("REDIS_URL", "redis://subscriber-so-noi-vu@redis.invalid")
     monkeypatch.setenv("THIDUA_URL", "http://site.invalid")
-    yield runpy.run_path(str(tmp_path / "test_service.py"))
-    del sys.modules["service"], sys.modules["subscriber"]
+    yield vars(import_module("test_service"))
+    del sys.modules["test_service"], sys.modules["service"], sys.modules["subscriber"]
 
 
 def test_the_test_of_a_handler_given_to_subscribe_passes(manual_tests, capsys):

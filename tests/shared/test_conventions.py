@@ -38,7 +38,7 @@ def place(path: Path) -> str:
 
 
 def parsed(path: Path) -> ast.Module:
-    return ast.parse(path.read_text(encoding="utf-8"), filename=str(path), feature_version=(3, 11))
+    return ast.parse(path.read_text(encoding="utf-8"), filename=str(path))
 
 
 VIETNAMESE = re.compile("[ăâđêôơưạ-ỹàáãèéìíòóõùúýĩũ]", re.IGNORECASE)

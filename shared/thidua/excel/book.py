@@ -47,7 +47,9 @@ def open_book(raw: bytes) -> Book:
 def open_xlsx(parts: dict[str, bytes]) -> Book:
     container = clean_container(parts)
     try:
-        with CalamineWorkbook.from_filelike(io.BytesIO(container.clean)) as book:
+        with CalamineWorkbook.from_filelike(
+            io.BytesIO(container.clean), load_merged_cells=False
+        ) as book:
             sheets = [
                 Sheet(
                     metadata.name,
