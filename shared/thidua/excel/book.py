@@ -47,9 +47,7 @@ def open_book(raw: bytes) -> Book:
 def open_xlsx(parts: dict[str, bytes]) -> Book:
     container = clean_container(parts)
     try:
-        with CalamineWorkbook.from_filelike(
-            io.BytesIO(container.clean), load_merged_cells=False
-        ) as book:
+        with CalamineWorkbook.from_filelike(io.BytesIO(container.clean)) as book:
             sheets = [
                 Sheet(
                     metadata.name,
@@ -67,7 +65,12 @@ def open_xlsx(parts: dict[str, bytes]) -> Book:
 
 def _read_cells(book: CalamineWorkbook, name: str) -> list[list[Raw]]:
     try:
-        return [list(row) for row in book.get_sheet_by_name(name).to_python(skip_empty_area=False)]
+        return [
+            list(row)
+            for row in book.get_sheet_by_name(name, load_merged_cells=False).to_python(
+                skip_empty_area=False
+            )
+        ]
     except CalamineError:
         # If this was the data sheet, it is reported later as missing headings.
         return []
