@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from decimal import Decimal
 from fractions import Fraction
 from functools import cached_property
-from typing import Annotated, Literal
+from typing import Annotated, Literal, cast
 
 from pydantic import Field, SerializeAsAny
 
@@ -244,11 +244,11 @@ class ScoringTableV3(ScoringTableV2):
     def criteria_for_unit(self, unit: str) -> Mapping[str, CriterionV3]:
         """Return the criteria on which *unit* is scored, keyed by criterion code, in table order."""
         exempt = {criterion.code for criterion in self.criteria if unit in criterion.exempt}
+        lines = cast("Mapping[str, CriterionV3]", self.lines)
+        if not exempt:
+            return lines
         return {
-            line.code: line
-            for line in self.criteria
-            if line.code in self.lines
-            and not (exempt and exempt.intersection((line.code, *parents(line.code))))
+            code: line for code, line in lines.items() if exempt.isdisjoint((code, *parents(code)))
         }
 
     def maximum_points_for_unit(self, unit: str) -> Decimal:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final, NamedTuple
 
@@ -129,10 +130,11 @@ def scores_in_force(
     From version 4, the result has exactly the criteria that apply to *unit*. Its ``points`` are ``None``
     where a score or a usable measured value is missing.
     """
-    latest: dict[str, Score] = {}
-    for score in sorted(scores, key=lambda score: score.precedence):
-        earlier = latest.get(score.criterion) if score.value is None else None
-        latest[score.criterion] = score._replace(value=earlier.value) if earlier else score
+    scores = list(scores)
+    latest = {score.criterion: score for score in scores}
+    # Most units have one score for each criterion, and then there is nothing to put in order.
+    if len(latest) < len(scores) or version < POINTS_COMPUTED_SINCE:
+        latest = _latest_scores(scores)
     if version < POINTS_COMPUTED_SINCE:
         return latest
     result = {}
@@ -147,6 +149,15 @@ def scores_in_force(
             score = score._replace(points=points, ground=ground)
         result[code] = score
     return result
+
+
+def _latest_scores(scores: Iterable[Score]) -> dict[str, Score]:
+    """Return the score with the highest precedence on each criterion. It keeps an earlier one's measured value."""
+    latest: dict[str, Score] = {}
+    for score in sorted(scores, key=lambda score: score.precedence):
+        earlier = latest.get(score.criterion) if score.value is None else None
+        latest[score.criterion] = score._replace(value=earlier.value) if earlier else score
+    return latest
 
 
 def computed_points(
@@ -176,9 +187,10 @@ def sum_for_unit(table: ScoringTableV4, unit: str, points: Mapping[str, Decimal]
 
 def sum_points_by_group(table: ScoringTableV4, points: Mapping[str, Decimal]) -> dict[str, Decimal]:
     """Return the sum of *points* (keyed by criterion) for each group, with caps, in the table's order."""
-    groups: dict[str, dict[str, Decimal]] = {}
+    groups: dict[str, dict[str, Decimal]] = defaultdict(dict)
+    nothing = Decimal(0)
     for code, criterion in table.lines.items():
-        groups.setdefault(criterion.group, {})[code] = points.get(code, Decimal(0))
+        groups[criterion.group][code] = points.get(code, nothing)
     return {group: table.sum_points(rows) for group, rows in groups.items()}
 
 

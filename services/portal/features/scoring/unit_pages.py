@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.portal.core.workspace.editor import YearEditor
 
 _MOST_IN_ONE_TABLE: Final = 20
-_MOST_PER_PAGE: Final = 10
+_MOST_PER_PAGE: Final = 8
 
 
 def unit_pages(year: YearEditor) -> list[Page]:
