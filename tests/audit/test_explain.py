@@ -7,10 +7,12 @@ import re
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from typer.testing import CliRunner
 
 from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.output import format_explanation
+from tests.audit.commands import APP
 from tests.audit.copies import Copy
 from tests.audit.sealed import sealed
 from tests.support.paths import THREE
@@ -22,6 +24,7 @@ from thidua.contracts import units as u
 from thidua.language import Language
 from thidua.log.entry import read_entry
 from thidua.signing.base64url import decode_base64url, encode_base64url
+from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.merkle import included, leaf_hash
 from thidua.tlog.tiles import CHECKPOINT
 
@@ -400,3 +403,14 @@ def test_no_true_result_of_another_year_is_called_incomplete(
     assert "quyết định xếp loại SOC" in [
         one.vi for link in ranked.links.values() for one in link.why
     ]
+
+
+def test_only_the_explanation_of_an_earlier_state_begins_by_saying_so(sealed_year):
+    archive = hold(sealed_year.folder, sealed_year.policy)
+    words = ["explain", str(archive.folder), "ranking", "BVHTTDL/BGPB/2020", "--language", "en"]
+    words += ["--fingerprint", key_fingerprint(archive.policy)]
+
+    earlier, current = (CliRunner().invoke(APP, [*words, *at]) for at in (["--at", "200"], []))
+
+    assert earlier.stdout.startswith(f"AS OF ENTRY 200 OF {archive.size}")
+    assert current.stdout.startswith("CONCLUSION")

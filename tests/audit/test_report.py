@@ -123,6 +123,17 @@ def test_rebuilt_papers_are_never_written_among_the_evidence(sealed_year, tmp_pa
         audit(sealed_year, tmp_path / "out", evidence=tmp_path)
 
 
+def test_a_document_in_another_office_format_keeps_the_report_from_passing(sealed_year, tmp_path):
+    archive = hold(sealed_year.folder, sealed_year.policy)
+    download(archive, "xep-hang", tmp_path / "held")
+    (tmp_path / "held" / "sua.doc").write_bytes(b"\xd0\xcf\x11\xe0 another winner")
+
+    report = audit(archive, tmp_path / "out", evidence=tmp_path / "held", language="en")
+
+    assert report.exit_code == 9
+    assert "save it as .docx" in parts(report)["V"]
+
+
 def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
     archive = hold(sealed_year.folder, sealed_year.policy)
     held = tmp_path / "held"
@@ -137,7 +148,7 @@ def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
         "~$p-hang.docx",
         ".~lock.a.docx#",
         "._a.docx",
-        "cu.doc",
+        "ban-chup.pdf",
         "ho-so.zip",
     ):
         (held / name).write_bytes(b"\0")
@@ -148,5 +159,10 @@ def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
     assert "2 the same apart from their blanks; 5 not compared" in report.conclusion
     [scan] = (one for one in report.verified.caveats if one.check in {"V11", "V18"})
     assert scan.en.startswith("anh.JPG: The text was NOT compared: a QR code")
-    for words in ("“Zxq Văn A”", "save it as .docx", "unpack it", "a certificate has no QR code"):
+    for words in (
+        "“Zxq Văn A”",
+        "ask for the Word file",
+        "unpack it",
+        "a certificate has no QR code",
+    ):
         assert words in parts(report)["V"]

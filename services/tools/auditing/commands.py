@@ -410,9 +410,12 @@ def explain_result(
     language = language or preferred_language()
     bar = progress_bar(language.choose("Đọc sổ", "reading the log"), quiet=as_json)
     with _exit_on_error(), access.open(folder) as archive, bar:
-        chain = explain(archive, result, _position(archive, at), read_receipt_files(receipts or ()))
+        position = _position(archive, at)
+        chain = explain(archive, result, position, read_receipt_files(receipts or ()))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
     text = output.format_explanation(chain, archive.checkpoint, language)
+    if position < archive.size:
+        text = f"{output.describe_earlier_state(position, archive.size, language)}\n{text}"
     _print_result(document, text, as_json=as_json)
     if chain.findings:
         raise typer.Exit(EXIT_FAILS)

@@ -166,6 +166,14 @@ def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
     return join("\n", [*lines, "", comparison.first.note, comparison.second.note])
 
 
+def describe_earlier_state(position: int, size: int, language: Language) -> str:
+    """Return the line that keeps the explanation of an earlier state from passing for today's."""
+    return language.choose(
+        f"TẠI MỤC {position} TRONG {size} MỤC: các mục ghi sau có thể đã thay đổi kết quả này. Bỏ --at để xem kết quả hiện tại.",
+        f"AS OF ENTRY {position} OF {size}: later entries may have changed this result. Omit --at for the current one.",
+    )
+
+
 def format_explanation(chain: Explanation, checkpoint: Checkpoint, language: Language) -> str:
     """Format the explanation of a result: the conclusion, whether it holds, any problems, and then the supporting entries."""
     t = language.choose

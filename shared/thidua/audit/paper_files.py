@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 _OFFICE_SUFFIXES: Final = (".docx", ".xlsx")
+_OTHER_OFFICE_SUFFIXES: Final = (".doc", ".xls", ".odt", ".ods", ".rtf")
 _MAX_PIXELS: Final = 16_000_000
 """The number of pixels that are decoded from all the pictures of one file."""
 _CODE: Final = re.compile(r"(\S{1,128}) ([1-9][0-9]{0,14}) ([A-Za-z0-9+/]{43}=)")
@@ -47,7 +48,7 @@ _ADVICE_BY_SUFFIX: Final = {
         "không đọc tệp PDF; hãy xin tệp Word, hoặc chụp trang có mã QR thành ảnh PNG, JPEG",
         "a PDF is not read; ask for the Word file, or save the page with the QR code as a PNG or JPEG",
     ),
-    **dict.fromkeys((".doc", ".xls", ".odt", ".ods", ".rtf"), _OTHER_FORMAT),
+    **dict.fromkeys(_OTHER_OFFICE_SUFFIXES, _OTHER_FORMAT),
     ".zip": both(
         "không đọc tệp ZIP; hãy giải nén vào thư mục tài liệu",
         "a ZIP file is not read; unpack it into the folder of evidence",
@@ -140,11 +141,13 @@ def read_papers(given: Iterable[str | Path]) -> list[Paper]:
 
 
 def read_evidence_file(path: Path, name: str) -> list[Paper]:
-    """Read a paper for the auditor's report, whose result a certificate or an unreadable copy does not change."""
+    """Read a paper for the auditor's report, whose result a certificate, a scan or a ZIP file does not change."""
     papers = _read_file(path, name)
     first = papers[0]
     is_certificate = first.content is not None and first.content.is_certificate
-    if first.checkpoint is None and (is_certificate or _is_copy(path)):
+    # The auditor can save such a document again, and it may be an edited one.
+    is_scan = _is_copy(path) and path.suffix.lower() not in _OTHER_OFFICE_SUFFIXES
+    if first.checkpoint is None and (is_certificate or is_scan):
         return [replace(first, is_excused=True)]
     return papers
 

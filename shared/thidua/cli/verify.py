@@ -63,7 +63,10 @@ VERDICT_LABELS = {
 }
 
 _MAX_LISTED_RECORDS = 1000
-_STRICT_FAILURE = both("KHÔNG ĐẠT --strict: có cảnh báo.", "--strict fails on the warnings.")
+_STRICT_FAILURE = both(
+    "KHÔNG ĐẠT --strict: có cảnh báo, hoặc có văn bản cần đọc lại.",
+    "--strict fails on the warnings, or on what a paper below needs you to read.",
+)
 
 
 @command_help(
