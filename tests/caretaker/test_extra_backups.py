@@ -151,7 +151,7 @@ async def test_each_backup_shares_files_with_the_newest_one_of_either_kind(machi
     assert machine.previous == [extra]
 
 
-async def test_only_the_newest_extra_backups_are_kept_and_only_until_the_night(
+async def test_the_newest_extra_backups_are_kept_and_the_last_one_backs_the_nightly_one_for_a_day(
     machine, bucket_url, backups
 ):
     machine.start(backup_bucket_url=bucket_url)
@@ -162,7 +162,9 @@ async def test_only_the_newest_extra_backups_are_kept_and_only_until_the_night(
     listed = json.loads(machine.command("list", "--json").stdout)["backups"]
     assert [row["extra"] for row in listed] == [False, True, True, True]
     assert await machine.tasks_after(hours=12) == ["backup", "bucket"]
-    assert positions(machine.backups) == positions(backups) == [1, 6]
+    assert positions(machine.backups) == positions(backups) == [1, 6, 6]
+    assert machine.backups.extra_names() == backups.extra_names() == backups.names()[1:2]
+    assert await machine.tasks_after(days=1) == ["backup", "bucket"]
     assert machine.backups.extra_names() == backups.extra_names() == []
 
 

@@ -68,7 +68,8 @@ def select_superseded(
     """
     Yield the extra backups that the *new* backup, which holds *history*, makes unnecessary, oldest first.
 
-    After a new extra backup, the newest *kept_extras* remain, including that one. So does every backup that may have
+    After a new extra backup, the newest *kept_extras* remain, including that one. After a regular backup, the one
+    just before it remains, so that damage to the new one does not cost a day. So does every backup that may have
     something that the new one lacks: entries, of which it may be the only copy after a return to a snapshot, or a
     full verification.
     """
@@ -78,6 +79,10 @@ def select_superseded(
     if new in extras:
         earlier = [*earlier, new][:-kept_extras]
         is_replayed = place.summarise_extra(new).is_replayed
+    else:
+        before = (name for name in place.names() if name.series == new.series and name < new)
+        spare = max(before, default=None)
+        earlier = [name for name in earlier if name != spare]
     for name in earlier:
         try:
             summary = place.summarise_extra(name)
