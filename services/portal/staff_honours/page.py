@@ -37,6 +37,7 @@ from services.portal.staff_honours import reasons
 from services.portal.staff_honours.conduct_cells import DISCIPLINE
 from services.portal.staff_honours.details import LABELS
 from services.portal.staff_honours.documents import DOCUMENTS, Papers
+from services.portal.staff_honours.signing_questions import ask_before_signing
 from services.portal.staff_honours.sitting import (
     MAX_PERSONS,
     REVIEWING,
@@ -279,7 +280,7 @@ class _HonourPages(DeskPages):
                     f"Staff titles of {sitting.year_span}",
                 )
                 return render_batch_review(
-                    self, request, plan, title=title, back=_PAGE, typed=typed,
+                    self, request, plan, title=title, back=_PAGE, typed=typed, own_findings=ask_before_signing(sitting),
                     template="honours_review.html", script="honours_review", sitting=sitting, papers=papers, labels=LABELS,
                 )  # fmt: skip
         certificates = papers.certificates()

@@ -15,6 +15,7 @@ from playwright.sync_api import expect
 
 from tests.portal.journeys.user import POLLING, User, set_up
 from tests.portal.staff_honours import example
+from tests.portal.support.review_questions import confirm_all
 from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.running.serve.running import Served, succeeded, thidua
 
@@ -109,6 +110,7 @@ def decide(user, own):
     user.click("Chốt và ký")
 
     expect(page.locator("#sign")).to_be_enabled()
+    confirm_all(page)
     user.click("Ký và nộp")
     expect(page.locator("#chot-xong")).to_contain_text("Hãy tải sổ đã chốt")
     download(user, "Tải sổ đã chốt", own)

@@ -13,7 +13,16 @@ from services.portal.importing.tables.cells import Grid
 from services.portal.staff_honours.reading import Reading, find_staff_tables
 from services.portal.staff_honours.workbook import write_workbook
 from tests.portal.features.workspace.office import text_of
-from tests.portal.staff_honours.example import DETAILS, YEAR, edited, to_xlsx, workbook
+from tests.portal.staff_honours.example import (
+    DETAILS,
+    YEAR,
+    Clerk,
+    edited,
+    publish,
+    rules,
+    to_xlsx,
+    workbook,
+)
 from tests.portal.staff_honours.reading import RULES, exactly, read, reviewed_staff
 from thidua.honours.records import Record
 
@@ -239,3 +248,16 @@ def test_our_workbook_raises_no_doubt_about_names_until_somebody_changes_them():
     assert (again[:-1], doubts) == (records, [])
     _, doubts = read(edited(content, lambda book: book["Cá nhân"].append(["", "Vũ Tư"])))
     assert doubts
+
+
+@pytest.mark.parametrize("is_unverified", [True, False])
+async def test_signing_under_the_templates_conditions_needs_a_tick(authority, is_unverified):
+    office, own = authority.unit("SVH"), rules("SVH")
+    titles = tuple(title.model_copy(update={"unverified": is_unverified}) for title in own.titles)
+    publish(office, own.model_copy(update={"titles": titles}))
+    clerk = await Clerk(office).open(workbook(), DETAILS)
+    review = (await clerk.post("ky")).text
+    ticks = " ".join(re.findall(r"data-question>([^<]*)", review))
+    assert ("đúng với quy chế của cơ quan" in ticks) == is_unverified
+    assert ("CSTĐCS (80% phiếu Hội đồng)" in review) == is_unverified
+    assert "không tặng các danh hiệu đó" in ticks
