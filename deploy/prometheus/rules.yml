@@ -159,7 +159,7 @@ groups:
           summary: "{{ $value }} mục để riêng / entries are left out of the read models"
 
       - alert: AuthorityKeyChanged
-        expr: time() - max by (kid, change) (thidua_authority_key_change_timestamp_seconds) < 3600
+        expr: time() - max by (kid, change) (thidua_authority_key_change_timestamp_seconds{kid!="?"}) < 3600
         labels: {urgency: now}
         annotations:
           summary: "Khóa của cơ quan chủ trì thay đổi / an authority's key was {{ $labels.change }}: {{ $labels.kid }}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from operator import itemgetter
 from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
@@ -55,8 +56,10 @@ class ReadModelMetrics(Figures):
             with read_snapshot(engine) as read:
                 self._read_model_position.set(read.position)
                 self._parked.set(read.count(parked))
-                for *labels, time in list_authority_key_changes(read):
-                    self._key_changes.labels(*labels).set(parse_instant(time).timestamp())
+                changes = list_authority_key_changes(read)
+                for authority, kid, change, time in sorted(changes, key=itemgetter(3)):
+                    gauge = self._key_changes.labels(authority, self._key_name(kid), change)
+                    gauge.set(parse_instant(time).timestamp())
                 active = list(list_server_side_keys(read))
             self._signing_keys.clear()
             for _, _, spki in active:
@@ -67,6 +70,9 @@ class ReadModelMetrics(Figures):
             self._database_up.set(0)
         else:
             self._database_up.set(1)
+
+    def _key_name(self, kid: str) -> str:
+        return kid
 
 
 class ProjectorMetrics(ReadModelMetrics, Metrics):

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from services.caretaker.health.problems import Problem
 from thidua.clock import LOCAL
 from thidua.language import both, fill
+from thidua_server.service.key_label import UNNAMED_KEY
 
 if TYPE_CHECKING:
     from services.caretaker.health.assessment import HealthSnapshot
@@ -29,7 +30,9 @@ def recent_key_changes(snapshot: HealthSnapshot) -> list[Problem]:
         for (metric, label), seconds in figures.items()
         if metric == _METRIC and snapshot.now - seconds < RECENT.total_seconds()
     }
-    return [_describe(seconds, label) for seconds, label in sorted(found)]
+    # The web process repeats the projector's changes without the keys' names.
+    named = {change for change in found if not change[1].endswith(f"\t{UNNAMED_KEY}")}
+    return [_describe(seconds, label) for seconds, label in sorted(named or found)]
 
 
 def _describe(seconds: float, label: str) -> Problem:

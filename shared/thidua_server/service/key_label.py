@@ -1,6 +1,10 @@
-"""The label of a signing key in the metrics, which name no publisher and no key."""
+"""The labels that stand for a signing key in the metrics."""
 
 from hashlib import sha256
+from typing import Final
+
+UNNAMED_KEY: Final = "?"
+"""What stands for a key's name in the metrics that outsiders may reach."""
 
 
 def key_label(spki: str) -> str:
