@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
+from services.common.boot_clock import wait_for_clock
 from services.common.processes import FACTORIES, PROCESSES
 from thidua.cli.terminal import echo
 from thidua.errors import RejectError, SettingsError
@@ -73,6 +74,7 @@ def run(
         )
     # A crash of the interpreter would otherwise leave nothing in the log.
     faulthandler.enable()
+    wait_for_clock(partial(echo, err=True))
     collect_seldom()
     import uvicorn  # noqa: PLC0415 - imported after tuning the garbage collector, for a faster start
     from uvicorn.config import STARTUP_FAILURE  # noqa: PLC0415 - as above

@@ -21,6 +21,7 @@ from services.caretaker.health.entry_points import SITE_NAME
 from services.caretaker.health.polling import parse_metrics
 from services.common.access.mode import ACCESS, LABELS, Mode
 from services.common.access.settings import configured_mode
+from services.common.boot_clock import wait_for_clock
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.partition import PARTITION, require_default_partition
 from services.common.installation.suggestions import FOLDER, Installation
@@ -214,6 +215,7 @@ def serve(
         _print_status(both("Đang khởi động", "starting") + f": {folder.path}")
         if partition := (os.environ | read_settings(folder)).get(PARTITION):
             require_default_partition(partition)
+        wait_for_clock(_print_status)
         FORK_SERVER.fork_from_this_process()
         stack.enter_context(_exit_on_damage(damage_exit_code))
         kill_orphans(folder.runtime_dir)
