@@ -72,6 +72,10 @@ class Province:
         if words[0] in ("thidua", "python"):
             words[0] = str(Path(sys.executable).with_name(words[0]))
         url = f"http://127.0.0.1:{free_port()}" if self.line_is_down else self.door.url
+        settings = self.folder / "thidua.toml"
+        if settings.exists():
+            text = re.sub(r"(?m)^url = .*$", f'url = "{url}"', settings.read_text(encoding="utf-8"))
+            settings.write_text(text, encoding="utf-8")
         places = {"HOME": str(self.folder), "XDG_STATE_HOME": str(self.folder / "state")}
         done = subprocess.run(
             words,

@@ -258,6 +258,8 @@ class Identity:
     state_home: Path = Path("~/.local/state")
     ask: Callable[[Path], str] | None = None
     """A callback that prompts the user for the passphrase of a key file."""
+    is_redirected: bool = False
+    """Whether an option or a variable overrides a settings file's ``url``, but not its outbox."""
     _keys: dict[Path, SigningKey] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
@@ -387,6 +389,7 @@ class Identity:
         publisher = self.publisher()
         client = PublisherClient(self.outbox(), publisher, open_door(), wait=wait)
         client.find_successor = self.find_successor
+        client.is_redirected = self.is_redirected
         return client
 
     def find_successor(self, publisher: Publisher) -> Publisher:
@@ -441,13 +444,21 @@ def find_identity(
         file_settings = _read_settings_file(path)
         values |= file_settings
         files |= dict.fromkeys(file_settings, path)
+    stored = dict(values)
     for name in NAMES:
         value = given.get(name) or environment.get(f"THIDUA_{name.upper()}")
         if value:
             values[name] = value
             files.pop(name, None)
+    changed = {name for name in stored if stored[name].rstrip("/") != values[name].rstrip("/")}
+    is_other_publisher = bool(changed & {"origin", "source"})
+    if is_other_publisher and "outbox" in files:
+        # That outbox would sign the other publisher's waiting events anew, and send them to its own log.
+        del values["outbox"], files["outbox"]
+    has_other_outbox = is_other_publisher or values.get("outbox") != stored.get("outbox")
     state = environment.get("XDG_STATE_HOME") or "~/.local/state"
-    return Identity(values, files, Path(state))
+    is_redirected = "url" in changed and not has_other_outbox
+    return Identity(values, files, Path(state), is_redirected=is_redirected)
 
 
 def _read_settings_file(path: Path) -> dict[str, str]:

@@ -291,6 +291,16 @@ class Outbox:
             else:
                 connection.execute("DELETE FROM stalled_services WHERE service = ?", (service,))
 
+    def knows_address(self, url: str, origin: str) -> bool:
+        """Return whether *url* was ever found to serve the log *origin*."""
+        with self._store.reading() as connection:
+            query = "SELECT 1 FROM addresses WHERE url = ? AND origin = ?"
+            return connection.execute(query, (url, origin)).fetchone() is not None
+
+    def keep_address(self, url: str, origin: str) -> None:
+        with self._store.changing() as connection:
+            connection.execute("INSERT OR IGNORE INTO addresses VALUES (?, ?)", (url, origin))
+
     def exists(self) -> bool:
         return self._store.exists()
 

@@ -29,9 +29,9 @@ from thidua.client.outgoing import EventId, Outgoing
 from thidua.contracts import SERVICES, EventData
 from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
-from thidua.errors import RetryError, StopError, ThiduaError
+from thidua.errors import RejectError, RetryError, StopError, ThiduaError
 from thidua.journal import LockedError
-from thidua.language import both, message_of
+from thidua.language import both, concat, message_of
 from thidua.refusals import Code, problem
 from thidua.signing.base64url import encode_base64url
 
@@ -70,6 +70,22 @@ class ForkedError(StopError):
                 en_alone=f"key {kid} with {service}: the log is at {found.seq}; this outbox is at {known.seq} and did not sign the log's last event",
             )
         )
+
+
+class OtherAddressError(RejectError):
+    """An address that overrides the settings file's is not known to serve the log to which the outbox belongs."""
+
+    remedy = both(
+        "Chưa lưu sự kiện nào, vì hộp gửi sẽ gửi chúng lên sổ thật. Để kiểm thử, hãy dùng FakeClient hoặc một outbox khác. Nếu địa chỉ đúng, hãy ghi vào thidua.toml.",
+        "Nothing was queued, because the outbox would later send it to the real log. For a test, use FakeClient or give another outbox. If the address is right, write it into thidua.toml.",
+    )
+
+    def __init__(self, url: str, origin: str, cause: RetryError | None = None) -> None:
+        message = both(
+            f"{url} khác địa chỉ trong tệp cấu hình, và chưa từng trả lời với tên sổ {origin}",
+            f"{url} is not the address in the settings file, and has never answered as the log {origin}",
+        )
+        super().__init__(message if cause is None else concat(message, "\n", message_of(cause)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -172,6 +188,8 @@ class PublisherClient:
     """The latest checkpoint, which replaces the stored one once an event has named that."""
     trusts_receipts: bool = field(default=False, init=False, repr=False)
     """Whether a repeated event keeps its receipt while the log cannot be asked. A flush still finds a lost event."""
+    is_redirected: bool = field(default=False, init=False, repr=False)
+    """Whether the door's address overrides that of the settings to which the outbox belongs."""
     held_back: dict[str, Hold] = field(default_factory=dict, init=False, repr=False)
     """The reason for which the latest attempt left each service's events unsent."""
     find_successor: Callable[[Publisher], Publisher] | None = field(
@@ -265,8 +283,23 @@ class PublisherClient:
 
     def queue_all(self, events: Sequence[Outgoing], *, again: bool = True) -> list[Item]:
         """Queue all of the validated *events*, or raise an error and queue none. With *again*, a dropped one is queued again."""
+        if self.is_redirected:
+            self._require_own_log()
         items = self.outbox.queue_all(events, self.now(), again=again)
         return [replace(self.confirmed(item), is_repeat=item.is_repeat) for item in items]
+
+    def _require_own_log(self) -> None:
+        """Raise :class:`OtherAddressError` unless the address serves this log, or did so before an outage."""
+        url, origin = self.door.url, self.publisher.origin
+        if self.outbox.knows_address(url, origin):
+            return
+        try:
+            found = self.door.status().get("origin")
+        except RetryError as error:
+            raise OtherAddressError(url, origin, error) from error
+        if found != origin:
+            raise OtherAddressError(url, origin)
+        self.outbox.keep_address(url, origin)
 
     def confirmed(self, item: Item) -> Item:
         """

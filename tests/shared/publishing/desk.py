@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -42,6 +43,16 @@ class Desk:
     run: Callable[..., CommandResult]
     door: PretendDoor
     receipts: dict[str, str] = field(default_factory=dict)
+
+    def send_in_outage(self, *words: str) -> CommandResult:
+        """Run ``event send`` while nothing answers at the address in the settings."""
+        path = self.folder / "thidua.toml"
+        settings = path.read_text()
+        path.write_text(re.sub(r"(?m)^url = .*$", f'url = "{AWAY}"', settings))
+        try:
+            return self.run("event", "send", *words)
+        finally:
+            path.write_text(settings)
 
     def event(self, name: str = "event.json", **changed: Any) -> str:
         document = {**EVENT, **changed}

@@ -8,6 +8,7 @@ from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
+from tests.shared.publishing.pretend import ORIGIN
 from tests.support.loopback import listening
 
 if TYPE_CHECKING:
@@ -35,6 +36,8 @@ def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
             query = parse_qs(url.query)
             if url.path == "/archive/checkpoint":
                 return self._respond(404, {})
+            if url.path == "/v1/status":
+                return self._respond(200, {"origin": ORIGIN, "position": 1})
             if url.path.endswith("/head"):
                 kid = url.path.removeprefix("/v1/keys/").removesuffix("/head")
                 service = query["service"][0]

@@ -120,7 +120,7 @@ def test_a_refusal_is_exit_3_some_refused_exit_8_and_the_reason_is_printed(desk:
 
 
 def test_while_the_door_is_away_events_are_kept_and_sent_by_a_later_flush(desk: Desk) -> None:
-    told = desk.run("event", "send", desk.events("a", "b"), "--url", AWAY)
+    told = desk.send_in_outage(desk.events("a", "b"))
     assert told.code == 7
     assert "outbox flush" in told.err
     listed = desk.run("outbox", "list")
@@ -151,12 +151,12 @@ def test_recorded_is_said_only_of_what_stands_in_the_log_asked(desk: Desk) -> No
     assert again.code == 0
     assert again.document["events"][0]["answer"]["position"] == 1
     assert desk.door.recorded("units") == ["e-1"]
-    away = desk.run("event", "send", desk.event(), "--url", AWAY, "--json")
+    away = desk.send_in_outage(desk.event(), "--json")
     assert (away.code, away.document["events"][0]["state"]) == (7, "signed")
 
 
 def test_an_event_that_was_dropped_is_sent_when_it_is_sent_again(desk: Desk) -> None:
-    assert desk.run("event", "send", desk.event(), "--url", AWAY).code == 7
+    assert desk.send_in_outage(desk.event()).code == 7
     assert desk.run("outbox", "drop", "1", "--confirm", "e-1").code == 0
 
     sent = desk.run("event", "send", desk.event())
@@ -290,7 +290,7 @@ def test_sending_and_changing_the_key_once_more_says_nothing_twice(desk: Desk) -
 
 
 def test_a_key_is_not_handed_over_while_the_old_one_has_something_to_say(desk: Desk) -> None:
-    desk.run("event", "send", desk.event(), "--url", AWAY)
+    desk.send_in_outage(desk.event())
     assert rotate(desk, "--url", AWAY).code == 7
     assert desk.run("outbox", "list", "--json").document["unsent"] == 1
 
@@ -456,7 +456,7 @@ def test_a_receipt_is_shown_and_an_unknown_one_is_not_found(desk: Desk) -> None:
 @pytest.mark.everyday("thidua package")
 def test_a_package_is_made_looked_at_and_imported(desk: Desk) -> None:
     desk.door.wrong = {"b"}
-    desk.run("event", "send", desk.events("a", "b"), "--url", AWAY)
+    desk.send_in_outage(desk.events("a", "b"))
     assert desk.run("package", "make", "p.zip").code == 0
     assert desk.run("package", "make", "p.zip").code == 2
     assert desk.run("package", "import", "no.zip").code == 5

@@ -156,7 +156,8 @@ def test_an_event_behind_a_rejected_one_names_it(desk):
 @pytest.mark.usefixtures("desk")
 def test_a_server_that_never_answers_leaves_the_event_waiting():
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        client = thidua.connect(timeout=0, url=f"http://127.0.0.1:{silent.getsockname()[1]}")
+        url = f"http://127.0.0.1:{silent.getsockname()[1]}"
+        client = thidua.connect(timeout=0, url=url, outbox="other")
         assert "timed out" in client.publish(report(), SUBJECT).reason
 
 

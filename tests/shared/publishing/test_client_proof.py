@@ -40,8 +40,8 @@ def test_every_request_for_the_outbox_carries_the_token(desk: Desk) -> None:
     (desk.folder / "token").write_text(f"{TOKEN}\n")
     add(desk, token_file="token")
     with listening(Busy) as url:
-        sent = desk.run("event", "send", desk.event(), "--url", url)
-        flushed = desk.run("outbox", "flush", "--url", url)
+        sent = desk.run("event", "send", desk.event(), "--url", url, "--outbox", "other")
+        flushed = desk.run("outbox", "flush", "--url", url, "--outbox", "other")
 
     assert (sent.code, flushed.code) == (7, 7)
     assert len(shown) >= 2

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.shared.publishing.desk import AWAY, EVENT
+from tests.shared.publishing.desk import EVENT
 
 FORMS = {
     "list": lambda events: json.dumps({"events": events}),
@@ -61,15 +61,15 @@ def test_one_id_with_two_contents_is_found_at_its_place_in_the_file(desk, form, 
     ids=["its own ID", "the outbox's ID", "too large"],
 )
 def test_a_rejected_file_leaves_nothing_in_the_outbox(desk, last, words, options):
-    assert desk.run("event", "send", write(desk, event("old")), "--url", AWAY).code == 7
-    told = desk.run("event", "send", write(desk, event("new"), last), "--url", AWAY, *options)
+    assert desk.send_in_outage(write(desk, event("old"))).code == 7
+    told = desk.send_in_outage(write(desk, event("new"), last), *options)
     assert told.code == 3
     assert words in told.err
     assert outbox_ids(desk) == ["old"]
 
 
 def test_a_rejected_file_does_not_revive_a_dropped_event(desk):
-    desk.run("event", "send", write(desk, event("dropped"), event("old")), "--url", AWAY)
+    desk.send_in_outage(write(desk, event("dropped"), event("old")))
     desk.run("outbox", "drop", "1", "--confirm", "dropped")
     assert desk.run("event", "send", write(desk, event("dropped"), event("old", "Khác"))).code == 3
     assert desk.run("outbox", "list", "--json").document["unsent"] == 1
