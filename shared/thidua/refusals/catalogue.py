@@ -993,12 +993,12 @@ _ROWS: Final = (
         "path",
         "expected",
         vi=(
-            "Yêu cầu gửi tệp chưa đúng",
+            "Yêu cầu gửi hoặc tải tệp chưa đúng",
             "Phần “{path}” chưa đúng; cần: {expected}.",
             "Sửa phần đó rồi gửi lại.",
         ),
         en=(
-            "The upload request is malformed",
+            "The request to upload or download a file is malformed",
             "“{path}” is invalid; expected: {expected}.",
             "Correct it and send the request again.",
         ),
