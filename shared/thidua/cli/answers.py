@@ -63,7 +63,7 @@ class Exit(IntEnum):
     UNAVAILABLE = 7
     """A server is unavailable, or the event is not decided yet. Running the command again is safe."""
     PARTLY = 8
-    """Some events were recorded, and some were refused."""
+    """Some events were recorded, and some were refused or have lost a file."""
     NOT_CHECKED = 9
     """Something could not be checked, or a paper differs from the log."""
     BROKEN_PIPE = 141

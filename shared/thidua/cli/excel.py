@@ -15,6 +15,7 @@ from pydantic import ValidationError
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, OutboxFolder, Source, Url, identity
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
+from thidua.client.client import Client
 from thidua.client.neutral_names import with_neutral_names
 from thidua.client.validation import faults_in
 from thidua.errors import RejectError
@@ -26,10 +27,12 @@ from thidua.given_files import read_file
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
+    from thidua.client.identity import Identity
     from thidua.excel.checking import Report
     from thidua.excel.workbook_rules import RulesOf
 
 MAX_FILE_BYTES = 64_000_000
+_UPLOAD_SECONDS = 30
 
 app = typer.Typer(
     help=both(
@@ -226,7 +229,7 @@ def unsigned(events: list[dict[str, Any]]) -> bytes:
     Kiểm tra rồi ký và nộp; còn một lỗi thì không nộp gì.
 
     Sự kiện đi qua hộp gửi nên mất kết nối cũng không mất gì: hãy chạy lại, các dòng như cũ cho ra các sự kiện
-    như cũ.
+    như cũ. Sau đó, lệnh tải lên các tệp minh chứng mà biểu mẫu nêu tên.
     """,
     examples=["thidua excel import ket-qua.xlsx"],
 )
@@ -262,13 +265,14 @@ def import_workbook(
     Check, sign and send; any error stops all of it.
 
     Events go through the outbox, so a dropped connection loses nothing: run the command again, and the same
-    rows produce the same events.
+    rows produce the same events. It then uploads the evidence files that the form names.
     """
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
+    files: dict[str, Path] = {}
     events, report = _load_events(
-        file, settings.values.get("source", ""), _make_rules_lookup(sources, cycle)
+        file, settings.values.get("source", ""), _make_rules_lookup(sources, cycle), files
     )
     if report is not None and (report.faults or dry_run):
         _print_report(report, as_json=as_json)
@@ -290,7 +294,25 @@ def import_workbook(
     client = settings.client()
     with closing(client.door):
         results = send_all(events[first - 1 :], OutboxSending(client), print_result)
-    _print_summary_and_exit(results, len(events) - first + 1, first, as_json=as_json)
+    recorded = sum(sent.outcome == "recorded" for sent in results)
+    try:
+        _print_summary_and_exit(results, len(events) - first + 1, first, as_json=as_json)
+    finally:
+        # Also after a refusal, because a run with --from-event skips the events before it.
+        _upload_cited_files(settings, files, events[first - 1 :][:recorded])
+
+
+def _upload_cited_files(settings: Identity, files: dict[str, Path], events: list[RawEvent]) -> None:
+    """Upload those *files* whose hashes *events* contain. Raise the errors of ``Client.upload``."""
+    cited = dict.fromkeys(
+        (path, event.subject)
+        for event in events
+        for sha256, path in files.items()
+        if sha256 in json.dumps(event.data)
+    )
+    for path, subject in cited:
+        echo(concat(both("Đang tải lên", "uploading"), f": {path.name}"), err=True)
+        Client(settings, timeout=_UPLOAD_SECONDS).upload(path, subject)
 
 
 @app.command("export")
@@ -331,20 +353,25 @@ def _make_rules_lookup(sources: list[Path] | None, cycle: str | None) -> RulesOf
     return lambda kind, named_cycle: gather(kind, events, cycle or named_cycle)
 
 
-def _check_file(file: Path, find_rules: RulesOf | None, unit: str | None = None) -> Report:
+def _check_file(
+    file: Path,
+    find_rules: RulesOf | None,
+    unit: str | None = None,
+    files: dict[str, Path] | None = None,
+) -> Report:
     with _report_missing_excel_extra():
         from thidua.excel.checking import check  # noqa: PLC0415 - part of thidua[excel]
 
-        return check(_read_file(file), unit=unit, files=beside(file), known=find_rules)
+        return check(_read_file(file), unit=unit, files=beside(file, files), known=find_rules)
 
 
 def _load_events(
-    file: Path, source: str, find_rules: RulesOf | None
+    file: Path, source: str, find_rules: RulesOf | None, files: dict[str, Path]
 ) -> tuple[list[RawEvent], Report | None]:
     if file.suffix.lower() in {".json", ".jsonl"}:
         return read_events(file), None
     unit = source.removeprefix("/units/") if source.startswith("/units/") else None
-    report = _check_file(file, find_rules, unit)
+    report = _check_file(file, find_rules, unit, files)
     return [draft.told for draft in report.drafts], report
 
 

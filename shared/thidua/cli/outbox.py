@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import closing
-from typing import Annotated
+from typing import Annotated, Final
 
 import typer
 
@@ -39,6 +39,11 @@ app = typer.Typer(
     ),
     epilog="thidua outbox list\nthidua outbox flush",
     no_args_is_help=True,
+)
+
+_MISSING_FILE: Final = both(
+    "sự kiện đã được gửi lại, nhưng máy chủ thiếu tệp này. Hãy tải lên lại bằng thidua evidence put, trừ khi tệp đã bị gỡ.",
+    "the event was resent, but the server lacks this file. Upload it again with thidua evidence put, unless it was taken down.",
 )
 
 
@@ -106,7 +111,7 @@ def list_outbox(
     """
     Gửi những gì chưa gửi.
 
-    Mã thoát 0: đã gửi hết; 3 hoặc 8: tất cả hoặc một số bị từ chối hay cần sửa; 7: còn sự kiện chưa gửi, hoặc chưa đối chiếu được với sổ.
+    Mã thoát 0: đã gửi hết; 3 hoặc 8: tất cả hoặc một số bị từ chối, cần sửa hay thiếu tệp; 7: còn sự kiện chưa gửi, hoặc chưa đối chiếu được với sổ.
     """,
     examples=["thidua outbox flush --patience 60"],
 )
@@ -144,8 +149,8 @@ def flush_outbox(
     """
     Send all unsent events, in order.
 
-    Exit 0: all were sent; 3 or 8: all or some were refused or need correction; 7: some are still unsent,
-    or the outbox could not be compared with the log.
+    Exit 0: all were sent; 3 or 8: all or some were refused, need correction or have lost a file; 7: some are
+    still unsent, or the outbox could not be compared with the log.
     """
     client = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
@@ -168,7 +173,12 @@ def flush_outbox(
             "uncompared": flushed.uncompared,
             **described,
             "events": [
-                {**document_of(item), "waited_seconds": waits.get(item.n)} for item in items
+                {
+                    **document_of(item),
+                    "waited_seconds": waits.get(item.n),
+                    "missing_files": list(flushed.missing_files.get(item.n, ())),
+                }
+                for item in items
             ],
         },
         [line_of(item) for item in items],
@@ -205,6 +215,11 @@ def flush_outbox(
             )
         )
         code = Exit.UNAVAILABLE
+    for item in flushed.settled:
+        for sha256 in flushed.missing_files.get(item.n, ()):
+            note(concat(f"{item.id}: {sha256}: ", _MISSING_FILE))
+    if flushed.missing_files and code is Exit.GOOD:
+        code = Exit.PARTLY
     raise typer.Exit(code)
 
 

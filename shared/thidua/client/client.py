@@ -215,8 +215,10 @@ class Client:
         with self._open_sender(patience + self._timeout) as sender:
             numbers = {item.n for item in sender.outbox.unsent}
             delay = None
+            missing_files = {}
             try:
                 flushed = sender.flush(patience=patience)
+                missing_files = flushed.missing_files
                 numbers.update(item.n for item in (*flushed.settled, *flushed.unsent))
             except LockedError:
                 delay = _ANOTHER_WORKER
@@ -225,6 +227,8 @@ class Client:
                 result = self._note_result(sender, item, delay)
                 if isinstance(result, (Recorded, Refused)):
                     result = replace(result, waited=time_waited(item, sender.now()))
+                if isinstance(result, Recorded):
+                    result = replace(result, missing_files=missing_files.get(item.n, ()))
                 results.append(result)
             return results
 

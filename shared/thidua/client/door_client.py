@@ -45,6 +45,7 @@ if TYPE_CHECKING:
 JOSE = "application/jose"
 _NO_PROOF = ClientProof()
 _OK = 200
+_NOT_FOUND = 404
 _SERVER_ERROR = 500
 _CHECKPOINT_SECONDS = 2.0
 """Another process serves the checkpoint, and its outage must not hold events back."""
@@ -353,6 +354,13 @@ class DoorClient:
             return read_checkpoint(response.content) if response.status_code == _OK else None
         except httpx.HTTPError, ArchiveFaultError:
             return None
+
+    def lacks_file(self, sha256: str) -> bool:
+        """Return whether the evidence store says that it has no file with this hash."""
+        try:
+            return self._http.head(f"/v1/evidence/{sha256}").status_code == _NOT_FOUND
+        except httpx.HTTPError as error:
+            raise unreachable_error(self.url, error) from error
 
     def status(self) -> dict[str, Any]:
         """Fetch the log's current position and the progress of its consumers."""

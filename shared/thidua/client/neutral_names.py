@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
 
 _HASH_DIGITS: Final = 8
 
@@ -23,6 +26,15 @@ def with_neutral_names(data: Any) -> Any:
     if _is_citation(data):
         return {**data, "name": neutral_name(data["sha256"], data["name"])}
     return {name: with_neutral_names(value) for name, value in data.items()}
+
+
+def citations_in(data: Any) -> Iterator[dict[str, Any]]:
+    """Yield the citation of each file in an event's *data*."""
+    if isinstance(data, dict) and _is_citation(data):
+        yield data
+    elif isinstance(data, dict | list | tuple):
+        for part in data.values() if isinstance(data, dict) else data:
+            yield from citations_in(part)
 
 
 def repeats(data: Any, earlier: Any) -> bool:

@@ -23,6 +23,7 @@ from thidua.client.door_client import (
     DoorUnreachableError,
 )
 from thidua.client.holds import PENDING, Hold, busy_hold, hold_of, is_signer_fault
+from thidua.client.neutral_names import citations_in
 from thidua.client.outbox import State
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.outgoing import EventId, Outgoing
@@ -97,6 +98,8 @@ class Flushed:
     held: dict[str, str]
     uncompared: dict[str, str] = field(default_factory=dict)
     """Why a service's earlier events could not be found in the log. Unless this is empty, some may be lost."""
+    missing_files: dict[int, tuple[str, ...]] = field(default_factory=dict)
+    """The hashes of the files that each resent event cites and the server lacks, by the event's number."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "held", {name: str(why) for name, why in self.held.items()})
@@ -181,6 +184,8 @@ class PublisherClient:
     """The (key id, service) chains for which this client has confirmed that the log matches the outbox."""
     _unconfirmed_chains: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
     """The chains that could not be confirmed against the log; the next flush checks them again."""
+    _lost_numbers: set[int] = field(default_factory=set, init=False, repr=False)
+    """The events that this client has found missing from the log."""
     _checkpoint_fetched_at: float | None = field(default=None, init=False, repr=False)
     _chosen_seen: Seen | None = field(default=None, init=False, repr=False)
     """The checkpoint that this client gave the publisher, as opposed to one that the calling program set."""
@@ -361,12 +366,28 @@ class PublisherClient:
             self.sleep(pause)
         # Another worker may have delivered some events between the rounds.
         items = map(self.outbox.item, dict.fromkeys(numbers))
+        settled = tuple(item for item in items if item.state in IN_LOG)
         return Flushed(
-            tuple(item for item in items if item.state in IN_LOG),
+            settled,
             tuple(self.outbox.unsent),
             {service: hold.summary for service, hold in self.held_back.items()},
             {service: message_of(error) for service, error in errors.items()},
+            {item.n: hashes for item in settled if (hashes := self._find_missing_files(item))},
         )
+
+    def _mark_lost(self, kid: str, service: str, head: ChainHead) -> None:
+        self._lost_numbers.update(item.n for item in self.outbox.lost(kid, service, head))
+
+    def _find_missing_files(self, item: Item) -> tuple[str, ...]:
+        """Return the cited files that the server lacks, if *item* was resent. The outbox has no files to resend."""
+        if item.n not in self._lost_numbers or item.state is not State.RECORDED:
+            return ()
+        hashes = dict.fromkeys(cited["sha256"] for cited in citations_in(item.data))
+        try:
+            return tuple(filter(self.door.lacks_file, hashes))
+        except RetryError:
+            # Uploading a stored file again does no harm, and no later flush would ask.
+            return tuple(hashes)
 
     @contextmanager
     def _sending(self, deadline: float) -> Iterator[None]:
@@ -411,7 +432,7 @@ class PublisherClient:
             log_head, kid, service
         ):
             self._confirmed_chains.clear()
-            self.outbox.lost(kid, service, log_head)
+            self._mark_lost(kid, service, log_head)
         elif self.fetch_receipt(known.hash) is None:
             raise ForkedError(kid, service, known, log_head)
 
@@ -665,10 +686,10 @@ class PublisherClient:
         if log_head.seq < known.seq and self._is_last_event_signed_by_this_outbox(
             log_head, kid, service
         ):
-            self.outbox.lost(kid, service, log_head)
+            self._mark_lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
             if known.seq and self.fetch_receipt(known.hash) is None:
-                self.outbox.lost(kid, service, ChainHead())
+                self._mark_lost(kid, service, ChainHead())
             self.outbox.adopt(kid, service, log_head)
         else:
             raise ForkedError(kid, service, known, log_head)

@@ -35,6 +35,8 @@ class Recorded(_Result):
     state: Literal["recorded"] = field(default="recorded", repr=False)
     waited: timedelta | None = field(default=None, repr=False, compare=False)
     """In the results of a flush: how long the event had waited in the outbox."""
+    missing_files: tuple[str, ...] = field(default=(), repr=False, compare=False)
+    """In the results of a flush: the hashes of the files to upload again, because a restore has lost them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,8 +37,12 @@ def nowhere(_name: str) -> None:
     """Report that the evidence file was not found. This is the file lookup to use when there is no folder to search."""
 
 
-def beside(workbook: Path) -> Files:
-    """Return a function that finds evidence files in a workbook's folder by name, ignoring case and Unicode normalisation."""
+def beside(workbook: Path, found: dict[str, Path] | None = None) -> Files:
+    """
+    Return a function that finds evidence files in a workbook's folder by name, ignoring case and Unicode normalisation.
+
+    It adds the path of each file to *found*, under its hash.
+    """
 
     def find_file(name: str) -> FoundFile | None:
         wanted = _normalise_name(file_name(name))
@@ -46,6 +50,8 @@ def beside(workbook: Path) -> Files:
             if _normalise_name(path.name) == wanted and path.is_file():
                 with path.open("rb") as file:
                     sha256 = hashlib.file_digest(file, "sha256").hexdigest()
+                if found is not None:
+                    found[sha256] = path
                 return FoundFile(sha256, path.stat().st_size)
         return None
 

@@ -64,6 +64,7 @@ class PretendDoor(DoorClient):
         self.chains: dict[tuple[str, str], list[str]] = {}
         self.inbox: list[str] = []
         self.said: dict[str, dict[str, Any]] = {}
+        self.files: set[str] = set()
         self.calls = 0
         self.latest_checkpoint = None
 

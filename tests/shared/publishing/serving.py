@@ -31,6 +31,11 @@ def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
             content = [{"http_status": reply.status, **reply.document} for reply in replies]
             return self._respond(200, {"results": content})
 
+        def do_HEAD(self) -> None:
+            self.send_response(200 if self.path.rpartition("/")[2] in door.files else 404)
+            self.send_header("content-length", "0")
+            self.end_headers()
+
         def do_GET(self) -> None:
             url = urlsplit(self.path)
             query = parse_qs(url.query)
