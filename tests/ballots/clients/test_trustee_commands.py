@@ -109,7 +109,11 @@ def test_a_trustee_killed_before_its_part_arrived_publishes_exactly_that_part(
 
 def test_a_door_that_is_away_leaves_the_part_in_the_outbox(closed: VotingEnvironment) -> None:
     person = closed.people["SOB"]
-    away = decrypt(person, "--url", "http://127.0.0.1:9")
+    path = person.folder / "thidua.toml"
+    settings = path.read_text()
+    path.write_text(re.sub(r"(?m)^url = .*$", 'url = "http://127.0.0.1:9"', settings))
+    away = decrypt(person)
+    path.write_text(settings)
     assert (away.code, "outbox flush" in away.err) == (7, True)
     done(decrypt(person))
     assert len(recorded_data(closed, s.PartiallyDecrypted)) == 1
