@@ -176,7 +176,7 @@ def test_a_clerk_issues_two_decisions_corrects_the_first_and_the_server_keeps_no
         assert [error for error in errors if not POLLING.search(error)] == []
 
         archive, policy = served.data / "archive" / "archive", own / "policy.txt"
-        position = httpx.get(f"{served.url}/v1/units", timeout=PATIENCE).json()["position"]
+        position = httpx.get(f"{served.url}/v1/status", timeout=PATIENCE).json()["position"]
         wait_until(
             lambda: int((archive / "checkpoint").read_text().split("\n")[1]) >= position, "the seal"
         )
