@@ -83,7 +83,8 @@ def test_validate_says_that_the_form_is_right(desk: Desk) -> None:
         ('{"a": 1}\n{"a": 1,}', "line 2: "),
         ('{"a": 1} {"a": 1}', "one event on each line"),
         ('{"a": "\\ud800"}', "/: "),
-        ("[" * 5_000, "lồng nhau"),
+        pytest.param("[" * 500_000, "lồng nhau", id="too deep for the parser"),
+        pytest.param('{"a":' * 5_000 + "1" + "}" * 5_000, "tối đa 64", id="parsed, but too deep"),
         ('{"events": []}', "events"),
     ],
 )

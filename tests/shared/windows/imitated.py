@@ -81,7 +81,7 @@ def imitate() -> None:
         delattr(os, name)
     os.O_BINARY = _O_BINARY  # type: ignore[attr-defined]
     os.open, os.write, os.close = _opened, _written, _closed
-    shutil._use_fd_functions = False  # type: ignore[attr-defined]
+    shutil._rmtree_impl = shutil._rmtree_unsafe  # type: ignore[attr-defined]
     sys.modules["uvloop"] = None  # type: ignore[assignment]
     sys.modules["msvcrt"] = _msvcrt()
     multiprocessing.get_all_start_methods = lambda: ["spawn"]  # type: ignore[method-assign]
