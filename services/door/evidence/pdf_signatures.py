@@ -222,17 +222,12 @@ def _changed_fields(reader: PdfFileReader, revision: int) -> set[str] | None:
         for earlier in range(revision):
             for written in reader.xrefs.explicit_refs_in_revision(earlier):
                 reference = Reference(written.idnum, written.generation, old)
-                if written.idnum in freed and _is_pdf_object_referenced(old, reference):
+                if written.idnum in freed and old.usage_map.usages_of(reference):
                     return None
     try:
         return set(_SEALING_POLICY.apply(old, new).changed_form_fields)
     except SuspiciousModification:
         return None
-
-
-def _is_pdf_object_referenced(revision: Any, reference: Reference) -> bool:
-    revision._load_reverse_xref_cache()  # noqa: SLF001 - pyHanko has no public way
-    return bool(revision._get_usages_of_ref(reference))  # noqa: SLF001 - pyHanko has no public way
 
 
 def _display_name(name: Name) -> str:
