@@ -183,7 +183,13 @@ def _fitted(table: ScoringTableV5, account: Account) -> ScoringTableV5:
     text = table.model_dump_json(exclude=guidance, exclude_none=True, exclude_unset=True)
     bare = ScoringTableV5.model_validate_json(text)
     if not _size(bare).fits:
-        account.ask(Problem(*_size(bare).excess[:2]))
+        vi, en = _size(bare).excess[:2]
+        if size.longest_guidance:
+            vi, en = (
+                f"Bỏ hướng dẫn chấm cũng chưa đủ. Khi đã bỏ: {vi}",
+                f"Leaving out the guidance is not enough. Without it: {en}",
+            )
+        account.ask(Problem(vi, en))
     elif not size.fits:
         if account.ask(Problem(*size.excess[:2]), _WITHOUT_GUIDANCE, guess=""):
             return bare

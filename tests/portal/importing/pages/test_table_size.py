@@ -70,10 +70,12 @@ async def test_guidance_is_left_out_only_on_request(office, count, is_kept_by_de
     assert "rulebook-adopted" in await office.sign(WITHOUT_TABLE | draft)
 
 
-async def test_a_table_whose_names_alone_are_too_long_cannot_enter_the_draft(office):
-    page, draft = await preview(office, 300, "")
+@pytest.mark.parametrize("guidance", ["", GUIDANCE], ids=["bare", "with guidance"])
+async def test_a_table_whose_names_alone_are_too_long_cannot_enter_the_draft(office, guidance):
+    page, draft = await preview(office, 300, guidance)
 
     assert draft is None
+    assert ("Bỏ hướng dẫn chấm cũng chưa đủ" in page) == bool(guidance)
     assert "rút ngắn tên các tiêu chí" in page
 
 

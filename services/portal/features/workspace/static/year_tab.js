@@ -329,6 +329,8 @@ tellKey();
 addFillButtons();
 if (draft.steps.isReviewed) revealErrors(tables);
 showState(document);
+// Until the server has read the draft, which takes seconds in a large cluster, the tables look as if it were lost.
+if (draft.text !== "{}") tell(state, t("Đang mở các thay đổi chưa ký…", "Opening your unsigned changes…"));
 files.show();
 tables.dispatchEvent(new Event("thidua-listening"));
 (draft.text === "{}" ? Promise.resolve() : refresh()).then(() => {
