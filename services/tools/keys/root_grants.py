@@ -1,4 +1,4 @@
-"""What root keys have granted and is still in force. Replacing such a key ends none of it."""
+"""What root keys have granted and is still in force, and the other open invitations. Replacing a root key ends none of it."""
 
 from __future__ import annotations
 
@@ -25,11 +25,13 @@ class RootGrants:
     The open ``invitations`` with their issuers, the active ``keys`` of offices, and the names of the read ``tokens``.
 
     A key counts if a root key registered it or invited its holder, or if it succeeds such a key.
+    ``other_invitations`` describes the open invitations that other keys have issued, as at the desk.
     """
 
     invitations: Mapping[str, str]
     keys: Sequence[str]
     tokens: Sequence[str]
+    other_invitations: Sequence[str]
 
     @classmethod
     def find(cls, log: LogToRestore, root_kids: Iterable[str]) -> Self:
@@ -45,7 +47,7 @@ class RootGrants:
         granted: set[str] = set()
         digests = set()
         arrival_ms = 0
-        for position, raw in log.entries(0) if issuers else ():
+        for position, raw in log.entries(0 if issuers else log.kept.position - 1):
             entry = read_entry(position, raw)
             arrival_ms = max(arrival_ms, entry.rx_ms)
             if not entry.is_recorded or judged_by(entry) != "units":
@@ -61,12 +63,14 @@ class RootGrants:
                 case ReadTokenIssued(digest=digest) if event.kid in issuers:
                     digests.add(digest)
         now = from_ms(arrival_ms)
+        still_open = {
+            kid: invitation
+            for registry in registries
+            for kid, invitation in registry.invitations.items()
+            if invitation.key.status == "active" and not invitation.key.has_expired(now)
+        }
         return cls(
-            {
-                kid: invitation.issued_with
-                for kid, invitation in invited.items()
-                if invitation.key.status == "active" and not invitation.key.has_expired(now)
-            },
+            {kid: one.issued_with for kid, one in still_open.items() if kid in invited},
             [
                 f"{kid} ({key.owner})"
                 for kid, key in sorted(log.registered_keys().items())
@@ -79,6 +83,11 @@ class RootGrants:
                 for registry in registries
                 for digest, token in registry.read_tokens.items()
                 if digest in digests and token.is_valid(now.date())
+            ],
+            [
+                f"{kid} ({one.issued_with} → {one.key.owner})"
+                for kid, one in sorted(still_open.items(), key=lambda item: item[1].key.owner)
+                if kid not in invited
             ],
         )
 
@@ -96,6 +105,12 @@ class RootGrants:
                 "The old root key issued these read tokens, which still work. The authority revokes them and issues new ones:",
             )
             yield with_commands(task, *self.tokens)
+        if self.other_invitations:
+            task = both(
+                "Các giấy mời sau không do khóa gốc cũ cấp nên vẫn dùng được. Nơi đã mời thu hồi trên Bàn làm việc giấy nào mà người đã nghỉ có thể đã thấy:",
+                "The old root key did not issue these invitations, so they still work. Each issuer revokes at the desk any that the leaver may have seen:",
+            )
+            yield with_commands(task, *self.other_invitations)
 
 
 def _is_servers(kid: str, owner: str, log: LogToRestore) -> bool:

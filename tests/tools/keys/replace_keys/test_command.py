@@ -42,6 +42,9 @@ def original(tmp_path_factory):
         for unit in ("LCA", "CBG"):
             record_new_unit(served.url, root, unit)
         register_key(served, root, "/units/LCA", "LCA/1")
+        clerk = register_key(served, root, root.source, f"{AUTHORITY}/van-thu")
+        at_desk = InvitationLink().to_invitation_event(root.origin, AUTHORITY)
+        record(served.url, clerk, "invitation-issued.v1", at_desk.model_dump(mode="json"))
         token = {"digest": "A" * 43, "name": "Thanh tra Bộ", "purpose": "auditor"}
         record(served.url, root, "read-token-issued.v1", token)
         invitation = link.to_invitation_for(root.origin, "/units/CBG").model_dump(mode="json")
@@ -51,7 +54,9 @@ def original(tmp_path_factory):
         running = served.admin("replace-keys", folder / "new", "--place", "Két sắt", "--yes")
         assert (running.returncode, "Stop thidua serve" in running.stderr) == (1, True)
     (served.data / KEYS / "root.pem").unlink()
-    return SimpleNamespace(data=served.data, copy=folder / "old", link=link, root=root)
+    return SimpleNamespace(
+        data=served.data, copy=folder / "old", link=link, root=root, at_desk=at_desk
+    )
 
 
 @pytest.fixture
@@ -138,6 +143,13 @@ def test_one_run_shuts_out_the_old_keys_and_a_second_says_when_and_succeeds(site
     again = succeeded(replace(site, "--yes"))
     assert again.startswith("The keys were replaced on ")
     assert ("WHAT ONLY PEOPLE CAN DO" in again, secrets(site)) == (True, before)
+
+
+def test_the_closing_list_has_the_invitations_that_stay_open(site, original):
+    printed = succeeded(replace(site, "--root-key", original.copy, typed=(OLD, "y", NEW, NEW)))
+
+    assert f"{original.at_desk.kid} ({AUTHORITY}/van-thu → /authorities/{AUTHORITY})" in printed
+    assert "/units/CBG" not in printed
 
 
 @pytest.mark.parametrize(
