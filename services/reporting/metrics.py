@@ -10,6 +10,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.engine.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.projections.keys.keys import (
+    lacks_staff_key,
     list_authority_key_changes,
     list_server_side_keys,
 )
@@ -45,6 +46,9 @@ class ReadModelMetrics(Figures):
         self._single_keys = self.gauge(
             "authorities_with_one_key", "authorities for which only one key can sign"
         )
+        self._no_staff_key = self.gauge(
+            "authority_without_staff_key", "1 while no person at the log's authority can sign"
+        )
 
     def refresh_from_database(self, engine: Engine) -> None:
         """
@@ -61,6 +65,7 @@ class ReadModelMetrics(Figures):
                     gauge = self._key_changes.labels(authority, self._key_name(kid), change)
                     gauge.set(parse_instant(time).timestamp())
                 active = list(list_server_side_keys(read))
+                self._no_staff_key.set(lacks_staff_key(read))
             self._signing_keys.clear()
             for _, _, spki in active:
                 self._signing_keys.labels(key_label(spki)).set(1)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.common.installation.retired_secrets import TASK
+from services.common.installation.suggestions import Suggestion, with_commands
 from thidua.language import both, concat
 from thidua.words.plurals import format_count
 from thidua_server.service.key_label import key_label
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def key_warnings(snapshot: HealthSnapshot) -> Iterator[str]:
-    """Yield the warnings about unregistered keys, unfinished replacements and an authority with a single key."""
+    """Yield the warnings about unregistered keys, unfinished replacements and an authority with too few keys."""
     for service, figures in snapshot.figures.items():
         if figures.get(("thidua_key_unregistered", "")):
             yield concat(
@@ -34,7 +35,13 @@ def key_warnings(snapshot: HealthSnapshot) -> Iterator[str]:
         ]
         if retired or snapshot.caretaker.retired_passwords:
             yield _unfinished_replacement(len(retired), snapshot.caretaker.retired_passwords)
-    if _highest(snapshot, "thidua_authorities_with_one_key"):
+    if _highest(snapshot, "thidua_authority_without_staff_key"):
+        advice = both(
+            "không cán bộ nào của cơ quan chủ trì ký được; hãy cấp đường dẫn mời (thêm --root-key và bản sao khóa nếu máy này không có khóa gốc):",
+            "no person at the authority can sign; give its clerk a link (add --root-key with the copy of the keys if this machine has no root key):",
+        )
+        yield with_commands(advice, snapshot.installation.command(Suggestion.INVITE))
+    elif _highest(snapshot, "thidua_authorities_with_one_key"):
         yield both(
             "có cơ quan chủ trì chỉ có một khóa ký được; hãy mời thêm một người, vì mất khóa đó thì không ai ký được nữa",
             "an authority has only one key that can sign; invite a second person, because its loss would leave nobody",

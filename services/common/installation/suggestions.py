@@ -31,6 +31,7 @@ class Suggestion(Enum):
     """
 
     STATUS = "status"
+    INVITE = "log invite"
     RUN_BACKUPS = "backups run"
     COPY_KEYS = "backups copy-keys {folder} --place {place}"
     CONFIRM_KEYS = "backups confirm-copy {folder} --place {place}"

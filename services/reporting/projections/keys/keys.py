@@ -19,6 +19,7 @@ from services.reporting.engine.columns import (
 from services.reporting.engine.projected_entry import format_log_time
 from services.reporting.engine.projection import Projection
 from thidua.contracts import units as u
+from thidua.deciding.root_keys import is_root_key_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -177,6 +178,17 @@ def list_server_side_keys(read: ReadSnapshot) -> Iterator[tuple[str, str, str]]:
         is_listed = (row["owner"] or "").startswith(("/authorities/", "/services/"))
         if is_listed and (row["status"], row["use"]) == ("active", "sign"):
             yield row["kid"], row["owner"], row["spki"]
+
+
+def lacks_staff_key(read: ReadSnapshot) -> bool:
+    """Return whether the authority that opened the log has no active signing key but its root keys."""
+    rows = list(read.rows(keys))
+    root = next((row for row in rows if row["position"] == 1), None)
+    return root is not None and all(
+        is_root_key_name(row["kid"], root["kid"])
+        for row in rows
+        if (row["owner"], row["status"], row["use"]) == (root["owner"], "active", "sign")
+    )
 
 
 def all_keys(read: ReadSnapshot) -> list[RegisteredKey]:
