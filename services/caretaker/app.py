@@ -40,6 +40,7 @@ BACKUP_POLL_SECONDS: Final = 10.0
 BACKUP_DELAY_SECONDS: Final = 120.0
 """The time that the services get to start before a backup that is due."""
 BACKUP_PATIENCE_SECONDS: Final = 24 * 3600.0
+INSPECTION_SECONDS: Final = 300.0
 
 
 def create_app() -> FastAPI:
@@ -56,6 +57,15 @@ def create_app() -> FastAPI:
             partial(run_in_own_thread, backups.run_due_tasks),
             BACKUP_POLL_SECONDS,
             delay=BACKUP_DELAY_SECONDS,
+            patience=BACKUP_PATIENCE_SECONDS,
+        )
+    )
+    # Without a delay, because a start may follow the accident that has damaged a backup.
+    figures.tasks.add(
+        BackgroundTask(
+            "backup-files",
+            partial(run_in_own_thread, backups.inspect_newest),
+            INSPECTION_SECONDS,
             patience=BACKUP_PATIENCE_SECONDS,
         )
     )

@@ -98,8 +98,8 @@ def fill(template: str, *values: object) -> str:
 
 
 def labelled(label: str, width: int, *values: object) -> str:
-    """Return a line whose *values* start in the column *width*, in each language."""
-    return concat(_compose(lambda text: text.ljust(width), label), *values)
+    """Return a line whose *values* start in the column *width*, or a space after a longer label, in each language."""
+    return concat(_compose(lambda text: f"{text.rstrip()} ".ljust(width), label), *values)
 
 
 def _compose(build: Callable[..., str], *parts: object) -> str:

@@ -188,6 +188,7 @@ class Backup:
     The latest backup: the log position that it covers, and the time and result of its last verification.
 
     The field ``proof`` holds the result: ``tree`` (hashes verified), ``whole`` (fully verified) or ``fails``.
+    It is ``abandoned`` instead of a pass if the log does not continue the backup.
     """
 
     folder: str
@@ -196,10 +197,13 @@ class Backup:
     proved: str
 
     @classmethod
-    def from_marker(cls, marker: BackupMarker | None) -> Backup | None:
+    def from_marker(
+        cls, marker: BackupMarker | None, *, is_abandoned: bool = False
+    ) -> Backup | None:
         if marker is None:
             return None
-        return cls(marker.folder, marker.position, marker.proof, marker.proved)
+        proof = "abandoned" if is_abandoned else marker.proof
+        return cls(marker.folder, marker.position, proof, marker.proved)
 
 
 @dataclass(frozen=True, slots=True)
@@ -349,7 +353,9 @@ def assess_health(
         redis_memory=memory,
         redis_memory_bytes=int(max(_values(now, "thidua_redis_memory_bytes"), default=0)) or None,
         backup_hours=now.backup_hours if scheduled is None else scheduled.hours,
-        backup=now.backup if scheduled is None else Backup.from_marker(scheduled.latest),
+        backup=now.backup
+        if scheduled is None
+        else Backup.from_marker(scheduled.latest, is_abandoned=scheduled.is_abandoned),
         never_backed_up=scheduled is not None
         and scheduled.latest is None
         and STATE_UNKNOWN not in scheduled.problems

@@ -51,6 +51,8 @@ class BackupReport(BaseModel):
     model_config = ConfigDict(frozen=True)
 
     latest: BackupMarker | None = None
+    is_abandoned: bool = False
+    """Whether the log does not continue ``latest``, as after a restore of an older backup."""
     hours: float | None = None
     extra: ExtraBackups | None = None
     # A plain "str" would copy a message, and drop its wording in each language.

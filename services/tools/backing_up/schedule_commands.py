@@ -12,11 +12,13 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from services.caretaker.backups.bucket_copy import BackupBucket, BackupNotInBucketError
+from services.caretaker.backups.changed_files import FileInspector
 from services.caretaker.backups.create import check_folders_separate
 from services.caretaker.backups.destination import (
     WrongFolderError,
     check_folder,
 )
+from services.caretaker.backups.marker import read_backup_marker
 from services.caretaker.backups.retention import BackupName, oldest_first
 from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
 from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
@@ -133,6 +135,7 @@ def list_all(as_json: AsJson = False) -> None:
                 rows += reach(folder, lambda: _describe_local(settings.home, folder))
             except FolderSilentError as error:
                 note(message_of(error))
+            _mark_damaged(rows, folder)
         if folder is None or settings.bucket_address is not None:
             with closing(BackupBucket(settings.require_bucket_address())) as bucket:
                 rows += _describe_all("bucket", bucket)
@@ -460,6 +463,8 @@ def _format_row(row: dict[str, Any]) -> str:
         concat(f"{start}{row['origin']}\t", both("vị trí", "position"), f" {row['position']}"),
         f"{row['bytes'] / MIB:.1f} MiB",
     ]
+    if row["damaged"]:
+        cells.append(both("HỎNG", "DAMAGED"))
     if row["extra"]:
         cells.append(both("bổ sung", "extra"))
     if not row["replayed"]:
@@ -475,6 +480,17 @@ def _describe_local(home: Path, folder: Path) -> list[dict[str, Any]]:
     except WrongFolderError as error:
         note(message_of(error))
     return _describe_all("local", BackupFolder(folder))
+
+
+def _mark_damaged(rows: list[dict[str, Any]], folder: Path) -> None:
+    """Mark the local backups that have failed a check, or whose files have changed."""
+    inspector = FileInspector()
+    for row in rows:
+        backup = folder / row["name"]
+        marker = read_backup_marker(backup)
+        with suppress(OSError):
+            has_failed = marker is not None and marker.proof == "fails"
+            row["damaged"] = has_failed or inspector.is_damaged(backup)
 
 
 def _describe_all(place: str, backups: BackupPlace) -> list[dict[str, Any]]:
@@ -496,9 +512,10 @@ def _describe(place: str, name: BackupName, backups: BackupPlace) -> dict[str, A
     try:
         manifest = backups.read_manifest(name)
     except ArchiveFaultError, ArchiveUnreadableError, BackupNotInBucketError:
-        return row
+        return row | {"damaged": True}
     return {
         **row,
+        "damaged": False,
         "origin": manifest.origin,
         "position": manifest.log.position,
         "bytes": manifest.total_bytes,

@@ -114,6 +114,9 @@ def _describe_backup(backup: Backup | None) -> str:
         "whole": both("kiểm hết", "checked"),
         "fails": both("HỎNG", "FAILS"),
     }
+    if backup.proof == "abandoned":
+        fault = both("SỔ KHÔNG NỐI TIẾP BẢN NÀY", "THE LOG DOES NOT CONTINUE IT")
+        return concat(f"  {backup.folder} @ {backup.position}  ", fault)
     return concat(
         f"  {backup.folder} @ {backup.position}  ",
         labels[backup.proof],

@@ -17,7 +17,7 @@ from thidua.clock import LOCAL
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Container, Sequence
     from pathlib import Path
 
     from services.caretaker.backups.retention import BackupName
@@ -102,13 +102,15 @@ def assess_backups(
     folder: Path | None = None,
     is_folder_elsewhere: bool = False,
     installation: Installation = DIRECT,
-    abandoned: str | None = None,
+    extra: BackupMarker | None = None,
+    abandoned: Container[str] = (),
     find_evidence: Callable[[str], BackupName | None] = lambda _: None,
 ) -> BackupReport:
     """
     Return the report on the tasks in *schedule*, which has none if the backups to *folder* are off.
 
-    *abandoned* names a backup that the log does not continue. *find_evidence* returns a backup that has the file with a hash.
+    *extra* is an extra backup that was made after the *latest* regular one. *abandoned* names the backups that the log
+    does not continue. *find_evidence* returns a backup that has the file with a hash.
     """
     problems: dict[str, str] = {}
     warnings: dict[str, str] = {}
@@ -150,14 +152,13 @@ def assess_backups(
         warnings["backups-off"] = both(
             "sao lưu tự động đang tắt", "scheduled backups are turned off"
         )
-    sound = None
-    if (
-        folder is not None
-        and latest is not None
-        and latest.proof != "fails"
-        and latest.folder != abandoned
-    ):
-        sound = folder / latest.folder
+    usable = [
+        one.folder
+        for one in (extra, latest)
+        if one and one.proof != "fails" and one.folder not in abandoned
+    ]
+    sound = folder / usable[0] if folder and usable else None
+    is_abandoned = latest is not None and latest.proof != "fails" and latest.folder in abandoned
     warning = None
     if not (is_folder_elsewhere and schedule.tasks):
         warning = _backup_copy_warning(schedule, copies, now, sound, installation)
@@ -173,11 +174,22 @@ def assess_backups(
             + ":",
             installation.command(Suggestion.RUN_BACKUPS),
         )
+    elif is_abandoned and not usable:
+        warnings["backup-abandoned"] = with_commands(
+            both(
+                "sổ hiện tại không nối tiếp bản sao lưu gần nhất; hãy sao lưu lại",
+                "the present log does not continue the latest backup; back up again",
+            )
+            + ":",
+            installation.command(Suggestion.RUN_BACKUPS),
+        )
     if warning := keys_copy_warning(copies, key_digests, installation):
         warnings[KEYS_NOT_COPIED] = warning
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
     hours = None if saved is None or saved > now else (now - saved) / HOUR
-    return BackupReport(latest=latest, hours=hours, problems=problems, warnings=warnings)
+    return BackupReport(
+        latest=latest, is_abandoned=is_abandoned, hours=hours, problems=problems, warnings=warnings
+    )
 
 
 def warn_of_retention(

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from services.caretaker.backups.atomic_folder import has_hard_links
+from services.caretaker.backups.changed_files import FileInspector
 from services.caretaker.backups.destination import (
     SCHEDULE_FILE,
     WrongFolderError,
@@ -19,7 +20,7 @@ from services.caretaker.backups.destination import (
     require_folder,
 )
 from services.caretaker.backups.history import History, LogEnd
-from services.caretaker.backups.marker import read_backup_marker
+from services.caretaker.backups.marker import read_backup_marker, record_verification
 from services.caretaker.backups.retention import BackupName
 from services.caretaker.backups.rotation import KEPT_EXTRAS, select_expired, select_superseded
 from services.caretaker.backups.schedule.backup_folder import BackupFolder, BackupRunningError
@@ -93,6 +94,7 @@ class BackupScheduler:
         self._last_seen: Schedule | None = None
         self._is_unsaved = False
         self._grown_at: datetime | None = None
+        self._inspector = FileInspector()
 
     def schedule(self, now: datetime) -> Schedule | None:
         """
@@ -155,6 +157,25 @@ class BackupScheduler:
         own = (folder.path / str(name) for name in folder.names() if name.series == schedule.series)
         marked = ((path, read_backup_marker(path)) for path in own)
         return [marker for path, marker in marked if marker and has_changed(path, marker)]
+
+    async def inspect_newest(self) -> None:
+        """Mark the latest backup and the latest extra one as failed if their files have changed, which makes them due again."""
+        with suppress(BackupRunningError, WrongFolderError, FolderSilentError, OSError):
+            self.require_folder()
+            if not self._targets() or (schedule := self.schedule(self._now())) is None:
+                return
+            self._inspector.next_round()
+            for marker in (self.read_latest(schedule), self.read_latest_extra(schedule)):
+                if marker is None or marker.proof == "fails":
+                    continue
+                backup = self._folder.path / marker.folder
+                if not self._inspector.is_damaged(backup):
+                    continue
+                # A task may have deleted it meanwhile, or the share may have been away.
+                with self._folder.lock():
+                    if not has_changed(backup, marker) and self._inspector.is_damaged(backup):
+                        record_verification(backup, "fails", self._now())
+                        log.error("backup_damaged", name=marker.folder)
 
     async def run_due_tasks(self) -> None:
         """Run the tasks that are due, unless another process is running one. The status reports an unusable folder."""

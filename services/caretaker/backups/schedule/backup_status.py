@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from services.caretaker.backups.destination import WrongFolderError, is_confirmed
+from services.caretaker.backups.marker import read_backup_marker
 from services.caretaker.backups.retention import BackupName, oldest_first
 from services.caretaker.backups.schedule.backup_folder import BackupFolder
 from services.caretaker.backups.schedule.backup_rules import assess_backups, warn_of_retention
@@ -24,6 +25,7 @@ from services.caretaker.backups.schedule.backup_state import (
 )
 from services.caretaker.backups.schedule.extra_rules import last_duration, pause_after_backup
 from services.caretaker.backups.schedule.uncopied import last_copied_position, last_copy_time
+from services.caretaker.health.backup_marker import as_checked
 from services.caretaker.health.backup_report import (
     LATEST_GONE,
     STATE_UNKNOWN,
@@ -39,7 +41,7 @@ from thidua.language import both, concat, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Container
     from datetime import datetime
 
     from services.caretaker.backups.schedule.backup_scheduler import BackupScheduler
@@ -64,7 +66,7 @@ class BackupStatus:
         self.scheduler = scheduler
         self.uncopied: Uncopied | None = None
         self._all_copied_at: datetime | None = None
-        self._abandoned: str | None = None
+        self._abandoned: Container[str] = ()
 
     async def measure(self, now: datetime) -> None:
         """Measure what needs the stores, which :meth:`report` cannot wait for."""
@@ -92,13 +94,13 @@ def report_backups(
     scheduler: BackupScheduler,
     now: datetime,
     waiting_since: datetime | None = None,
-    abandoned: str | None = None,
+    abandoned: Container[str] = (),
 ) -> BackupReport:
     """
     Return the state of the backups. The report is empty until the log has been initialised.
 
     *waiting_since* is the time of the first entry that exists only on this machine. *abandoned* names the latest
-    backup if the log does not continue it.
+    backups that the log does not continue.
     """
     try:
         return read_folder(
@@ -119,7 +121,10 @@ def read_folder[T](scheduler: BackupScheduler, read: Callable[[], T]) -> T:
 
 
 def _read_report(
-    scheduler: BackupScheduler, now: datetime, waiting_since: datetime | None, abandoned: str | None
+    scheduler: BackupScheduler,
+    now: datetime,
+    waiting_since: datetime | None,
+    abandoned: Container[str],
 ) -> BackupReport:
     if (schedule := scheduler.schedule(now)) is None:
         return BackupReport()
@@ -141,12 +146,13 @@ def _read_report(
         folder=folder,
         is_folder_elsewhere=is_folder_elsewhere,
         installation=installation,
+        extra=scheduler.read_latest_extra(schedule),
         abandoned=abandoned,
         find_evidence=lambda sha256: BackupFolder(folder).find_evidence(sha256) if folder else None,
     )
     problems = dict(report.problems)
     if "backup-damaged" not in problems and (
-        name := _find_changed_newest(scheduler, schedule, now)
+        name := _find_damaged_newest(scheduler, schedule, now)
     ):
         problems["backup-damaged"] = both(
             f"bản sao lưu bổ sung {name} hỏng; hệ thống sẽ sao lưu lại",
@@ -186,14 +192,15 @@ def _find_newest_backup(
     return next((name for name in reversed(names) if name.series == schedule.series), None)
 
 
-def _find_changed_newest(
+def _find_damaged_newest(
     scheduler: BackupScheduler, schedule: Schedule, now: datetime
 ) -> BackupName | None:
     newest = _find_newest_backup(scheduler, schedule, now)
     if newest is None:
         return None
-    changed = {marker.folder for marker in scheduler.read_changed(schedule)}
-    return newest if str(newest) in changed else None
+    folder = scheduler.settings.require_backup_dir()
+    marker = read_backup_marker(folder / str(newest))
+    return newest if marker and as_checked(marker, folder).proof == "fails" else None
 
 
 def _read_shortage(scheduler: BackupScheduler) -> str | None:
@@ -243,17 +250,20 @@ def _read_extra_backups(scheduler: BackupScheduler, schedule: Schedule) -> Extra
     )
 
 
-def _find_abandoned(scheduler: BackupScheduler, live: LiveContents, now: datetime) -> str | None:
-    """Return the name of the latest backup unless the log is proven to continue it, as after a restore of an older one."""
-    if (schedule := scheduler.schedule(now)) is None or (
-        latest := scheduler.read_latest(schedule)
-    ) is None:
-        return None
-    folder = BackupFolder(scheduler.settings.require_backup_dir())
-    with suppress(ArchiveFaultError, ArchiveUnreadableError):
-        if live.history.continues(folder.read_end(latest)):
-            return None
-    return latest.folder
+def _find_abandoned(scheduler: BackupScheduler, live: LiveContents, now: datetime) -> set[str]:
+    """Return the latest backup and the latest extra one unless the log is proven to continue them, as after a restore of an older one."""
+    if (schedule := scheduler.schedule(now)) is None:
+        return set()
+    abandoned = set()
+    for marker in filter(
+        None, (scheduler.read_latest(schedule), scheduler.read_latest_extra(schedule))
+    ):
+        folder = BackupFolder(scheduler.settings.require_backup_dir())
+        with suppress(ArchiveFaultError, ArchiveUnreadableError):
+            if live.history.continues(folder.read_end(marker)):
+                continue
+        abandoned.add(marker.folder)
+    return abandoned
 
 
 async def measure_uncopied(
