@@ -200,6 +200,12 @@ def test_restoring_an_older_backup_names_the_newer_one_beside_it(played, tmp_pat
     assert (done.exit_code, f"{newer} reaches entry" in done.output) == (0, True), done.output
 
 
+def test_a_damaged_newer_backup_is_not_advised(played, tmp_path):
+    older = shutil.copytree(played.during[0], tmp_path / "2026-11-24T190000Z-0123abcd")
+    a_changed_byte(shutil.copytree(played.last, tmp_path / "2026-11-24T200000Z-0123abcd"))
+    assert describe_newer_backup(older, read_manifest(older)) is None
+
+
 @pytest.mark.parametrize(
     ("change", "named"), [(wrong_figures, "read model units"), (a_changed_byte, "redis.json")]
 )

@@ -172,7 +172,9 @@ def run_restore(
             missing_evidence = checked.missing_evidence
             restoration, snapshot = checked.restoration, checked.beyond
             if commit_point is None:
-                newer_backup = describe_newer_backup(backup, checked.manifest)
+                # A recovery has named the other backups in its plan, and knows which of them fail verification.
+                if not replaces_log:
+                    newer_backup = describe_newer_backup(backup, checked.manifest)
                 _check_not_continued(checked.manifest, accept_loss=accept_loss)
         # Keys without a genesis record belong to no log: Compose makes them for one that is yet to be set up.
         own = home if trust.record is None else make_draft()

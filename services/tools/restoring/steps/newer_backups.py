@@ -6,7 +6,8 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from services.caretaker.backups.history import History, LogEnd
-from services.caretaker.backups.manifest import read_manifest
+from services.caretaker.backups.manifest import check_files, read_manifest
+from services.caretaker.backups.marker import read_backup_marker
 from services.caretaker.backups.retention import parse_backup_names
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -19,8 +20,9 @@ if TYPE_CHECKING:
 
 
 def describe_newer_backup(backup: Path, manifest: Manifest) -> str | None:
-    """Return a warning if a scheduled backup in the same folder continues the log of *backup*."""
-    newest = max(_find_continuations(backup.absolute().parent, manifest), default=None)
+    """Return a warning if an intact scheduled backup in the same folder continues the log of *backup*."""
+    longest_first = sorted(_find_continuations(backup.absolute().parent, manifest), reverse=True)
+    newest = next((one for one in longest_first if _is_intact(one[1])), None)
     if newest is None:
         return None
     position, folder = newest
@@ -29,6 +31,14 @@ def describe_newer_backup(backup: Path, manifest: Manifest) -> str | None:
         f"Bản sao lưu này dừng ở mục {own}, trong khi bản {folder} có đến mục {position}. Nếu không cố ý chọn bản cũ, hãy làm trống bản cài đặt rồi khôi phục bản kia, trước khi khởi động.",
         f"This backup ends at entry {own}, but {folder} reaches entry {position}. Unless you chose the older one on purpose, empty the installation and restore that one before you start.",
     )
+
+
+def _is_intact(folder: Path) -> bool:
+    with suppress(ArchiveFaultError, ArchiveUnreadableError, OSError):
+        check_files(folder, read_manifest(folder).files)
+        marker = read_backup_marker(folder)
+        return marker is None or marker.proof != "fails"
+    return False
 
 
 def _find_continuations(parent: Path, manifest: Manifest) -> Iterator[tuple[int, Path]]:
