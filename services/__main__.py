@@ -232,11 +232,16 @@ def check_log() -> None:
 def diagnose() -> None:
     """Print the loss at which a start would stop, if any. ``deploy/admin`` runs this after a status that fails."""
     from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - not needed to run a service
+    from services.common.installation.recovery_mark import RecoveryMark  # noqa: PLC0415 - as above
     from services.tools.restoring.repair.diagnosis import describe_loss  # noqa: PLC0415 - as above
     from services.tools.restoring.repair.stores import Stores  # noqa: PLC0415 - as above
 
     with exit_on_error():
-        if loss := describe_loss(Stores.from_environment(os.environ), may_ask_redis=True):
+        stores = Stores.from_environment(os.environ)
+        # The status itself has named an unfinished recovery.
+        if RecoveryMark.read(stores.archive.folder):
+            return
+        if loss := describe_loss(stores, may_ask_redis=True):
             echo(loss, err=True)
 
 

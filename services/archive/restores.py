@@ -25,7 +25,8 @@ from thidua.signing import payload_of
 from thidua_server.service.background import BackgroundTask
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping
+    from datetime import datetime
     from pathlib import Path
 
     from services.archive.store import Archive, SealedLog
@@ -95,14 +96,19 @@ class RestoreTracker:
         return position in self._announced
 
 
-def announced_positions(entries: Iterator[tuple[int, bytes]]) -> Iterator[int]:
+def announced_positions(entries: Iterable[tuple[int, bytes]]) -> Iterator[int]:
     """Yield the last position that was kept by each restore that *entries* record."""
+    return (position for position, _ in announced_restores(entries))
+
+
+def announced_restores(entries: Iterable[tuple[int, bytes]]) -> Iterator[tuple[int, datetime]]:
+    """Yield the last position that was kept by each restore that *entries* record, and when the record was signed."""
     for position, raw in entries:
         entry = read_entry(position, raw)
         if entry.is_recorded and type_of(payload_of(entry.jws or b"")) in _RESTORE_TYPES:
-            data = recorded_event(entry).data
-            if isinstance(data, LogRestored):
-                yield data.position
+            event = recorded_event(entry)
+            if isinstance(event.data, LogRestored):
+                yield event.data.position, event.time
 
 
 def restore_tracking_task(archive: Archive, event_log: RedisLog) -> BackgroundTask:

@@ -1,8 +1,9 @@
-"""``thidua status`` and ``thidua parked``: daily health checks for operators. The status uses only HTTP."""
+"""``thidua status`` and ``thidua parked``: daily health checks for operators. The status asks the processes only over HTTP."""
 
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Annotated
@@ -14,7 +15,10 @@ from services.caretaker.health.assessment import (
 )
 from services.caretaker.health.awaited_setup import NOT_SET_UP, is_setup_awaited
 from services.caretaker.health.polling import PAGES, PORTS, TIMEOUT, create_poller
+from services.caretaker.health.problems import Problem
 from services.common.installation.key_digests import refresh_key_digests
+from services.common.installation.recovery_mark import RUN_AGAIN, UNFINISHED, RecoveryMark
+from services.common.installation.suggestions import Installation
 from services.tools.monitoring.parked import fetch_parked_entries, read_parked_entries
 from services.tools.monitoring.status_report import format_report
 from thidua.cli.answers import AsJson, Exit, note, show
@@ -80,6 +84,7 @@ def status(
     ] = 2.0,
     profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
     home: Annotated[Path | None, typer.Option(envvar="THIDUA_HOME", hidden=True)] = None,
+    archive: Annotated[Path | None, typer.Option(envvar="THIDUA_ARCHIVE_DIR", hidden=True)] = None,
 ) -> None:
     """
     Show the system's health.
@@ -95,8 +100,12 @@ def status(
     language = None if as_json else chosen_language()
     watch = replace(watch, marker=backup_marker, language=language)
     before = watch.take_snapshot()
-    if inside and "door" not in before.ready and is_setup_awaited():
-        report = replace(assess_health(before, before, expected), problems=(NOT_SET_UP,))
+    causes = _find_unfinished_recovery(archive, watch.installation)
+    if not causes and inside and "door" not in before.ready and is_setup_awaited():
+        causes = (NOT_SET_UP,)
+    # The figures of a system that cannot run yet would only bury the cause.
+    if causes and not before.ready.get("door", (False, ""))[0]:
+        report = replace(assess_health(before, before, expected), problems=causes)
         show(report.to_json_dict(), report.needs, as_json=as_json)
         raise typer.Exit(Exit.FAILED)
     if language and not before.ready:
@@ -106,6 +115,7 @@ def status(
     if any((*report.lag.values(), *report.waiting.values())):
         time.sleep(seconds)
         report = assess_health(before, watch.take_snapshot(), expected)
+    report = replace(report, problems=(*causes, *report.problems))
     show(report.to_json_dict(), format_report(report), as_json=as_json)
     if not (inside or at) and not before.ready:
         note(
@@ -121,6 +131,21 @@ def status(
             )
         )
     raise typer.Exit(Exit.FAILED if report.needs else Exit.GOOD)
+
+
+def _find_unfinished_recovery(
+    archive: Path | None, installation: Installation
+) -> tuple[Problem, ...]:
+    """Return the problem of an interrupted recovery, even if the system has started: its remaining steps were never shown."""
+    with suppress(OSError):
+        if archive is not None and (mark := RecoveryMark.read(archive)):
+            command = installation.recover_command(*mark.arguments)
+            return (
+                Problem(
+                    "restore", concat(UNFINISHED, " ", RUN_AGAIN), "unfinished", commands=(command,)
+                ),
+            )
+    return ()
 
 
 def _describe_silence(url: str, *, is_default: bool) -> str:

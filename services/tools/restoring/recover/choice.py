@@ -14,12 +14,13 @@ from services.common.installation.home_folder import RECORD
 from services.tools.backing_up.backup_trust import BackupTrust, trust_backup
 from services.tools.keys.files.log_key_trust import Claim, choose_log_keys
 from services.tools.restoring.recover.histories import (
-    DAMAGE,
     Backup,
     Damaged,
     current_history,
     read_histories,
 )
+from services.tools.restoring.recover.lost_keys import RestoredKeys
+from services.tools.restoring.recover.remains import DAMAGE, salvage_without_manifest
 from services.tools.restoring.recover.sources import format_moment
 from thidua.cli.answers import note
 from thidua.cli.progress import progress_bar
@@ -34,6 +35,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
+    from services.caretaker.backups.verified_log import LogToRestore
     from services.tools.restoring.recover.histories import History
     from services.tools.restoring.recover.keys_copy import KeysCopy
     from services.tools.restoring.recover.sources import Source
@@ -66,10 +68,10 @@ class NoIntactBackupError(InvalidBackupError):
 
     def __init__(self, damaged: Sequence[Damaged]) -> None:
         super().__init__("", "", "")
-        self._damaged = damaged
+        self.damaged = damaged
 
     def __str__(self) -> str:
-        return join("\n", map(describe_damage, self._damaged))
+        return join("\n", map(describe_damage, self.damaged))
 
 
 class UnclearHistoryError(RejectError):
@@ -96,17 +98,20 @@ class Choice:
     A verified backup in ``folder``, and what was passed over.
 
     ``leaves`` are the hashes of its entries. ``damaged`` lists the backups that cannot be used, and are not proven to
-    be a beginning of this one. ``history`` is the one that it belongs to. ``superseded`` has the longest backup of each history that an earlier restore gave
-    up, and ``unreadable`` the folders that could not be searched.
+    be a beginning of this one or given up. ``history`` is the one that it belongs to. ``superseded`` has the longest
+    backup of each history that an earlier restore gave up, ``given_up`` the damaged backups of such histories, and
+    ``unreadable`` the folders that could not be searched.
     """
 
     backup: Backup
     folder: Path
     last_arrival: datetime
     has_root_key: bool
+    keys: RestoredKeys
     has_former_key: bool
     damaged: tuple[Damaged, ...]
     superseded: tuple[Backup, ...]
+    given_up: tuple[Damaged, ...]
     unreadable: tuple[str, ...]
     leaves: Sequence[bytes]
     history: History
@@ -159,20 +164,25 @@ def choose_backup(
         try:
             folder = source.open(backup.name)
             backup_trust = trust_backup(folder, keys.home, keys.policy_file)
-            has_root_key = _verify(folder, backup_trust, keys)
+            log = _verify(folder, backup_trust)
+            has_root_key = log.load_root_key(keys.root_key) is not None
         except _FAILURES as fault:
-            damaged.append(Damaged(backup.name, fault, backup.end, history.unsealed_of(backup)))
+            damaged.append(history.as_damaged(backup, fault))
             continue
         last = read_entry(*next(history.entries(backup.position - 1)))
         leaves = history.leaves[: backup.position]
+        others = [one for one in damaged if not one.is_part_of(leaves)]
+        given_up = tuple(filter(history.has_given_up, others))
         return Choice(
             backup,
             folder,
             from_ms(last.rx_ms),
             has_root_key,
+            RestoredKeys.of(log),
             backup_trust.is_former,
-            tuple(one for one in damaged if not one.is_part_of(leaves)),
+            tuple(one for one in others if one not in given_up),
             superseded,
+            given_up,
             tuple(source.unreadable),
             leaves,
             history,
@@ -189,7 +199,7 @@ def read_backups(source: Source, keys: KeysCopy) -> tuple[list[Backup], list[Dam
         try:
             manifest = source.read_manifest(name)
         except DAMAGE as fault:
-            unreadable.append(Damaged(name, fault))
+            unreadable.append(Damaged(name, fault, salvage_without_manifest(name)))
             continue
         # A log that was founded again may have the name of the one that it replaced.
         records = {one.sha256 for one in manifest.files if one.path == f"{CONFIGURATION}/{RECORD}"}
@@ -198,11 +208,10 @@ def read_backups(source: Source, keys: KeysCopy) -> tuple[list[Backup], list[Dam
     return backups, unreadable
 
 
-def _verify(folder: Path, trust: BackupTrust, keys: KeysCopy) -> bool:
-    """Verify a backup, and return whether the copy has a root key that can sign at its end."""
+def _verify(folder: Path, trust: BackupTrust) -> LogToRestore:
     with progress_bar(both("Kiểm tra", "verifying")) as progress:
         # The restore compares the read models.
         verified = verify_backup(
             folder, trust.backup_policy, figures=False, allow_noted_gaps=True, progress=progress
         )
-    return verified.restoration.load_root_key(keys.root_key) is not None
+    return verified.restoration

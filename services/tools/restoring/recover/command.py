@@ -48,6 +48,8 @@ from thidua.temporary import temporary_folder
 from thidua.tlog.faults import ArchiveFaultError
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from services.tools.restoring.recover.plan import Plan
     from services.tools.restoring.recover.site_settings import SiteSettings
     from services.tools.restoring.recover.sites import Site
@@ -235,7 +237,14 @@ def recover(
             _show(plan, consent, is_rehearsal=True)
             steps.rehearse(copy, plan, consent, scratch, rehearsal_redis)
         elif _agree_on(plan, site, consent, yes=yes, has_named_backup=backup is not None):
-            steps.Recovery(site, copy, named, plan, consent, request.own_log, scratch).run()
+            paths = {"--settings": settings, "--vault": vault, "--policy": policy}
+            flags = {
+                "--without-root-key": without_root_key,
+                "--accept-loss": accept_loss,
+                "--accept-former-key": accept_former_key,
+            }
+            again = _list_arguments(named, backup, paths, flags)
+            steps.Recovery(site, copy, named, plan, consent, request.own_log, scratch, again).run()
     if rehearse:
         _end_rehearsal(plan)
 
@@ -250,6 +259,22 @@ def _sort_paths(
     if second is None and (site.stores.home / RECORD).exists() and not is_keys_copy(folder):
         return None, str(first)
     return folder.absolute(), second
+
+
+def _list_arguments(
+    keys: Path | None,
+    backup: str | None,
+    paths: Mapping[str, Path | None],
+    flags: Mapping[str, bool],
+) -> list[str]:
+    """Return the arguments that repeat this recovery from any folder."""
+    arguments = [str(keys)] if keys else []
+    if backup is not None:
+        folder = Path(backup).expanduser().absolute()
+        arguments.append(str(folder) if folder.exists() else backup)
+    for option, path in paths.items():
+        arguments += [option, str(path.absolute())] if path else []
+    return arguments + [flag for flag, is_given in flags.items() if is_given]
 
 
 def _look_at(site: Site) -> Findings:

@@ -11,18 +11,17 @@ from dataclasses import dataclass, field
 from itertools import chain, islice
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
-from services.archive.restores import announced_positions
+from services.archive.restores import announced_positions, announced_restores
 from services.caretaker.backups.history import LogEnd
 from services.caretaker.backups.manifest import ARCHIVE, MANIFEST, InvalidBackupError, check_paths
 from services.caretaker.backups.redis_state import FILE as REDIS
 from services.caretaker.backups.redis_state import parse_snapshot
+from services.tools.restoring.recover.remains import DAMAGE, Remains, salvage
 from services.tools.restoring.recover.sources import read_checked
 from thidua.clock import parse_instant
 from thidua.language import both
-from thidua.log import EntryError
-from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash, root_of
 from thidua.tlog.tiles import TileFolder
 
@@ -32,8 +31,6 @@ if TYPE_CHECKING:
 
     from services.caretaker.backups.manifest import Manifest
     from services.tools.restoring.recover.sources import Source
-
-DAMAGE: Final = (ArchiveFaultError, ArchiveUnreadableError, EntryError, PermissionError)
 
 
 class Backup(NamedTuple):
@@ -54,10 +51,11 @@ class Backup(NamedTuple):
 
 
 class Damaged(NamedTuple):
-    """A backup that cannot be used, with the ``end`` of its log and its ``unsealed`` entries as far as they can be read."""
+    """A backup that cannot be used, with the ``remains`` and the ``end`` of its log and its ``unsealed`` entries as far as they can be read."""
 
     name: str
     fault: Exception
+    remains: Remains
     end: LogEnd | None = None
     unsealed: Sequence[bytes] = ()
 
@@ -92,18 +90,43 @@ class History:
         unsealed = islice(enumerate(self.unsealed, size + 1), max(0, after - size), None)
         return chain(self.archive.entries(min(after, size)), unsealed)
 
-    def unsealed_of(self, backup: Backup) -> list[bytes]:
-        """Return the entries that one of ``backups`` has beyond its archive."""
+    def as_damaged(self, backup: Backup, fault: Exception) -> Damaged:
+        """Describe one of ``backups`` that has failed verification."""
         end = backup.end
-        return [raw for _, raw in islice(self.entries(end.sealed), end.position - end.sealed)]
+        unsealed = [raw for _, raw in islice(self.entries(end.sealed), end.position - end.sealed)]
+        remains = Remains(
+            self.archive, self.unsealed, self.leaves[: end.position], end.position, backup.made
+        )
+        return Damaged(backup.name, fault, remains, end, unsealed)
 
     def supersedes(self, other: History) -> bool:
         """Return whether this history records a restore to where the two part, and the *other* none since."""
-        pairs = zip(self.leaves, other.leaves, strict=False)
-        shared = next((at for at, (ours, theirs) in enumerate(pairs) if ours != theirs), None)
+        shared = self._parting(other.leaves)
         if shared is None or any(True for _ in announced_positions(other.entries(shared))):
             return False
         return any(position <= shared for position in announced_positions(self.entries(shared)))
+
+    def has_given_up(self, damaged: Damaged) -> bool:
+        """
+        Return whether a *damaged* backup is proven to hold a history that this one supersedes.
+
+        Entries that cannot be read might record a later restore, so such a backup must also predate this history's.
+        """
+        remains = damaged.remains
+        shared = self._parting(remains.leaves)
+        if shared is None or any(True for _ in announced_positions(remains.entries(shared))):
+            return False
+        times = [at for kept, at in announced_restores(self.entries(shared)) if kept <= shared]
+        if not times:
+            return False
+        return remains.has_all_entries(shared) or (
+            remains.made is not None and remains.made < times[0]
+        )
+
+    def _parting(self, leaves: Sequence[bytes]) -> int | None:
+        """Return the number of entries before the first that differs from *leaves*, if one does."""
+        pairs = zip(self.leaves, leaves, strict=False)
+        return next((at for at, (ours, theirs) in enumerate(pairs) if ours != theirs), None)
 
 
 def read_histories(
@@ -117,7 +140,6 @@ def read_histories(
     histories: list[History] = []
     damaged = []
     for backup in sorted(backups, key=preference, reverse=True):
-        unsealed: Sequence[bytes] = ()
         try:
             unsealed = read_unsealed(source, backup)
             continuing = [one for one in histories if begins_with(one.leaves, backup.end, unsealed)]
@@ -125,7 +147,8 @@ def read_histories(
                 continuing = [History(_copy_archive(source, backup, scratch), unsealed)]
                 histories += continuing
         except DAMAGE as fault:
-            damaged.append(Damaged(backup.name, fault, backup.end, unsealed))
+            remains = salvage(source, backup.name, backup.manifest, scratch)
+            damaged.append(Damaged(backup.name, fault, remains, backup.end, remains.unsealed))
             continue
         for history in continuing:
             history.backups.append(backup)

@@ -4,18 +4,21 @@ from __future__ import annotations
 
 import shlex
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal, Self
+from typing import TYPE_CHECKING, Final, Literal, Self
 
 from pydantic import BaseModel, ValidationError
 
+from services.common.installation.suggestions import FOLDER, with_commands
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
     from pathlib import Path
 
     from services.tools.restoring.recover.site_settings import SiteSettings
     from services.tools.restoring.recover.sites import Site
+
+_LISTED_KEYS: Final = 10
 
 
 class Outcome(BaseModel):
@@ -31,6 +34,12 @@ class Outcome(BaseModel):
     announced: bool | None = None
     former_key: bool = False
     can_start: bool = True
+    lacks_staff_key: bool = False
+    """Whether no person at the authority can sign in the restored log."""
+    lost_keys: list[str] = []
+    """The offices' keys that the lost entries are known to have registered."""
+    arguments: list[str] = []
+    """Those of the command, with which the status names it if it is interrupted."""
 
     @classmethod
     def read(cls, path: Path) -> Self | None:
@@ -56,12 +65,16 @@ class Surroundings:
     keeps_backups_elsewhere: bool
     unconfirmed_folder: str | None
     unconfirmed_keys: str | None
+    copy_with_root_key: str | None
 
 
 def describe_next_steps(
     site: Site, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
 ) -> Iterator[str]:
-    steps = [*_before_opening(site, settings, outcome), *_afterwards(site, outcome, surroundings)]
+    steps = [
+        *_before_opening(site, settings, outcome, surroundings),
+        *_afterwards(site, outcome, surroundings),
+    ]
     if not outcome.may_have_lost:
         yield both(
             "Sổ không mất mục nào, nên không ai phải gửi lại.",
@@ -78,7 +91,14 @@ def describe_next_steps(
         )
 
 
-def _before_opening(site: Site, settings: SiteSettings, outcome: Outcome) -> Iterator[str]:
+def list_keys(kids: Sequence[str]) -> str:
+    others = len(kids) - _LISTED_KEYS
+    return ", ".join(kids[:_LISTED_KEYS]) + (f" (+{others})" if others > 0 else "")
+
+
+def _before_opening(
+    site: Site, settings: SiteSettings, outcome: Outcome, surroundings: Surroundings
+) -> Iterator[str]:
     if not outcome.can_start:
         yield both(
             f"Bản sao thiếu khóa nên hệ thống chưa khởi động được. Hãy chạy {site.admin} log replace-keys --yes",
@@ -94,6 +114,8 @@ def _before_opening(site: Site, settings: SiteSettings, outcome: Outcome) -> Ite
             )
         return
     yield _describe_closure(site, settings)
+    if outcome.lacks_staff_key:
+        yield _describe_invitation(site, surroundings)
     if not outcome.announced:
         yield both(
             "Nếu các trang cảnh báo sổ đã được khôi phục, cơ quan chủ trì chọn “Ghi nhận việc khôi phục sổ” trên Bàn làm việc.",
@@ -113,10 +135,32 @@ def _before_opening(site: Site, settings: SiteSettings, outcome: Outcome) -> Ite
         "The authority notes which units really were late, and then extends the deadlines that have passed since then.",
     )
     yield _describe_opening(site, settings)
+    yield _describe_lost_keys(outcome)
     yield both(
         "Đề nghị gửi lại theo thứ tự: cơ quan chủ trì, Cụm trưởng, các đơn vị. Cán bộ mở Bàn làm việc bằng trình duyệt đã ký; phần mềm chạy thidua outbox flush.",
         "Have the lost events resent: the authority's, the chairs', then the units'. Staff open the desk in the browser that signed; programs run thidua outbox flush.",
     )
+
+
+def _describe_invitation(site: Site, surroundings: Surroundings) -> str:
+    command = f"{site.admin} log invite"
+    if not surroundings.has_root_key:
+        command += f" --root-key {shlex.quote(surroundings.copy_with_root_key or FOLDER)}"
+    step = both(
+        "Không cán bộ nào của cơ quan chủ trì có khóa trong sổ vừa khôi phục. Hãy dùng khóa gốc cấp đường dẫn để cán bộ tạo khóa mới:",
+        "No person at the authority has a key in the restored log. Use the root key to give its clerk a link for a new key:",
+    )
+    return with_commands(step, command)
+
+
+def _describe_lost_keys(outcome: Outcome) -> str:
+    step = both(
+        f"Khóa được đăng ký từ {outcome.since} không còn trong sổ (KEY_UNKNOWN), nên không gửi lại được những gì đã ký bằng khóa đó. Cơ quan chủ trì mời lại các đơn vị, cán bộ này, và họ nhập lại các việc đã mất.",
+        f"A key that was registered since {outcome.since} is unknown again (KEY_UNKNOWN), so what it signed cannot be resent. The authority invites those units and people again, and they enter the lost acts anew.",
+    )
+    if not outcome.lost_keys:
+        return step
+    return concat(step, " ", both("Trong số đó", "Among them"), f": {list_keys(outcome.lost_keys)}")
 
 
 def _describe_closure(site: Site, settings: SiteSettings) -> str:

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from services.caretaker.backups.manifest import check_files
 from services.tools.restoring.recover.choice import read_backups
-from services.tools.restoring.recover.histories import (
-    DAMAGE,
-    begins_with,
-    read_histories,
-    read_unsealed,
-)
+from services.tools.restoring.recover.histories import begins_with, read_histories, read_unsealed
+from services.tools.restoring.recover.remains import DAMAGE
 from thidua.cli.answers import note
 from thidua.errors import ThiduaError
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
     from datetime import datetime
-    from pathlib import Path
 
     from services.tools.restoring.recover.histories import Backup, Damaged, History
     from services.tools.restoring.recover.keys_copy import KeysCopy
@@ -26,10 +23,11 @@ if TYPE_CHECKING:
 
 
 class PassedOver(NamedTuple):
-    """The longest backup of each history that has ``further`` entries, and the ``damaged`` ones that may have some."""
+    """The longest backup of each history that has ``further`` entries, and the ``damaged`` ones that may have some; and those ``histories``."""
 
     further: tuple[Backup, ...] = ()
     damaged: tuple[Damaged, ...] = ()
+    histories: tuple[History, ...] = ()
 
 
 def find_passed_over(
@@ -43,23 +41,40 @@ def find_passed_over(
     """
     Return the backups with entries that *history* lacks up to *position*, and that no earlier restore gave up.
 
-    They are not verified. A place that cannot be read is named and skipped, because the recovery does not need it.
+    Only the files of those in folders are checked. A place that cannot be read is named and skipped, because the recovery does not need it.
     """
     leaves = history.leaves[:position]
     further: dict[bytes, Backup] = {}
     damaged: dict[str, Damaged] = {}
+    lost: list[History] = []
     for source in sources:
         try:
             backups, unreadable = read_backups(source, keys)
             others = [one for one in backups if not _is_part_of(leaves, source, one)]
             histories, broken = read_histories(source, others, scratch, now)
-            damaged.update((one.name, one) for one in (*unreadable, *broken))
-            for other in histories:
-                if not history.supersedes(other):
-                    further.setdefault(other.leaves[-1], other.backups[0])
+            for other in (one for one in histories if not history.supersedes(one)):
+                lost.append(other)
+                for backup in other.backups:
+                    if (fault := _find_fault(backup)) is None:
+                        further.setdefault(other.leaves[backup.position - 1], backup)
+                        break
+                    broken.append(other.as_damaged(backup, fault))
+            damaged.update(
+                (one.name, one) for one in (*unreadable, *broken) if not history.has_given_up(one)
+            )
         except (ThiduaError, OSError) as error:
             note(error)
-    return PassedOver(tuple(further.values()), tuple(damaged.values()))
+    return PassedOver(tuple(further.values()), tuple(damaged.values()), tuple(lost))
+
+
+def _find_fault(backup: Backup) -> Exception | None:
+    # A name in the bucket is no path, and its files would have to be downloaded.
+    if (folder := Path(backup.name)).is_absolute():
+        try:
+            check_files(folder, backup.manifest.files)
+        except DAMAGE as fault:
+            return fault
+    return None
 
 
 def _is_part_of(leaves: Sequence[bytes], source: Source, backup: Backup) -> bool:

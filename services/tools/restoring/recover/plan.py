@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cached_property
+from itertools import chain
 from typing import TYPE_CHECKING, Final
 
 from services.common.installation.redaction import redact_secrets
@@ -12,6 +14,7 @@ from services.tools.restoring.recover.choice import (
     describe_damage,
     describe_unreadable,
 )
+from services.tools.restoring.recover.next_steps import list_keys
 from services.tools.restoring.recover.sources import format_moment
 from thidua.language import both, concat, join, labelled
 
@@ -23,19 +26,21 @@ if TYPE_CHECKING:
     from services.tools.restoring.recover.choice import Choice
     from services.tools.restoring.recover.findings import Findings
     from services.tools.restoring.recover.histories import Damaged
+    from services.tools.restoring.recover.lost_keys import RestoredKeys
     from services.tools.restoring.recover.passed_over import PassedOver
     from services.tools.restoring.recover.site_settings import SiteSettings
 
 _WIDTH: Final = 28
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Plan:
     """
     A recovery of the log ``origin`` on a machine with these ``findings``.
 
     Without a ``choice``, the log is the machine's own, or comes from the ``commit_point`` alone. ``usual_settings``
     are left out of the description. ``passed_over`` are the backups beside those that the operator has named.
+    ``restored_keys`` are those of the log that the machine will have, if it has been verified.
     """
 
     origin: str
@@ -50,6 +55,7 @@ class Plan:
     vault: Path | None
     has_vault: bool
     uses_root_key: bool
+    restored_keys: RestoredKeys | None
 
     @property
     def restores(self) -> bool:
@@ -84,6 +90,23 @@ class Plan:
         return join("; ", parts) if parts else None
 
     @property
+    def lacks_staff_key(self) -> bool:
+        """Whether entries may be lost, and no person at the authority will be able to sign."""
+        keys = self.restored_keys
+        return (
+            self.may_lose and not self.commit_point and keys is not None and not keys.has_staff_key
+        )
+
+    @cached_property
+    def lost_keys(self) -> list[str]:
+        """The offices' keys that only the entries which are given up have registered, as far as those can be read."""
+        if self.restored_keys is None or not self.loss:
+            return []
+        logs = [one.remains.entries(0) for one in self._damaged]
+        logs += [one.entries(0) for one in self.passed_over.histories]
+        return self.restored_keys.find_lost(chain.from_iterable(logs))
+
+    @property
     def _last_kept(self) -> int:
         if self.choice is not None and self.restores:
             return self.choice.backup.position
@@ -104,6 +127,7 @@ class Plan:
         if self.choice is not None:
             yield from self._describe_others(self.choice)
         yield from self._describe_loss()
+        yield from self._describe_keys()
         if self.commit_point and self.may_lose:
             rest = both("đọc đến mục cuối cùng", "read to its last entry")
             yield _row("điểm chốt", "commit point", f"{self.commit_point}: ", rest)
@@ -173,6 +197,11 @@ class Plan:
             "không dùng; cơ quan chủ trì sẽ tự ghi nhận việc khôi phục",
             "not used; the authority records the restore itself",
         )
+        if self.lacks_staff_key:
+            use = both(
+                "không dùng; cơ quan chủ trì ghi nhận việc khôi phục sau khi có khóa mới",
+                "not used; the authority records the restore once it has a new key",
+            )
         if self.uses_root_key:
             use = both(
                 "chỉ dùng để ghi nhận việc khôi phục, không lưu trên máy này",
@@ -212,12 +241,28 @@ class Plan:
     def _describe_others(self, choice: Choice) -> Iterator[str]:
         for name in choice.unreadable:
             yield concat("  – ", describe_unreadable(name))
-        for other in choice.superseded:
-            why = both(
-                "bỏ qua, vì lần khôi phục trước đã bỏ lịch sử này",
-                "passed over, because an earlier restore gave up its history",
+        why = both(
+            "bỏ qua, vì lần khôi phục trước đã bỏ lịch sử này",
+            "passed over, because an earlier restore gave up its history",
+        )
+        for other in (
+            *map(describe_backup, choice.superseded),
+            *map(describe_damage, choice.given_up),
+        ):
+            yield concat("  – ", other, "; ", why)
+
+    def _describe_keys(self) -> Iterator[str]:
+        if self.lacks_staff_key:
+            yield "  ! " + both(
+                "Sổ được khôi phục không có khóa của cán bộ nào ở cơ quan chủ trì. Chưa ai ở đó ký được cho đến khi bạn chạy log invite, lệnh cần khóa gốc.",
+                "The restored log has no key of a person at the authority. Nobody there can sign until you run log invite, which needs the root key.",
             )
-            yield concat("  – ", describe_backup(other), "; ", why)
+        if self.lost_keys:
+            kids = list_keys(self.lost_keys)
+            yield "  ! " + both(
+                f"Các khóa sau chỉ được đăng ký trong phần bị mất: {kids}. Phải mời lại người giữ khóa và nhập lại những gì họ đã ký.",
+                f"Only the lost entries registered these keys: {kids}. Their holders must be invited again, and enter anew what they signed.",
+            )
 
     def _describe_loss(self) -> Iterator[str]:
         for damaged in self._damaged:

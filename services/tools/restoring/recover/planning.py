@@ -23,6 +23,7 @@ from services.tools.restoring.recover.choice import (
     choose_backup,
 )
 from services.tools.restoring.recover.histories import History
+from services.tools.restoring.recover.lost_keys import RestoredKeys
 from services.tools.restoring.recover.passed_over import PassedOver, find_passed_over
 from services.tools.restoring.recover.plan import Plan
 from services.tools.restoring.recover.site_settings import SiteSettings, choose_settings
@@ -38,14 +39,16 @@ from thidua.cli.answers import note
 from thidua.clock import WallClock
 from thidua.errors import RejectError
 from thidua.language import both, concat
-from thidua.tlog.merkle import leaf_hash
 from thidua_server.service.bucket import BucketUnavailableError
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from services.caretaker.backups.verified_log import LogToRestore
     from services.tools.backing_up.backup_trust import BackupTrust
     from services.tools.restoring.recover.choice import Choice
     from services.tools.restoring.recover.findings import Findings
+    from services.tools.restoring.recover.histories import Damaged
     from services.tools.restoring.recover.keys_copy import KeysCopy
     from services.tools.restoring.recover.sites import BackupFolders
     from services.tools.restoring.recover.sources import Source
@@ -120,13 +123,14 @@ def make_plan(request: Request, scratch: Path) -> Plan:
         trust = trust_commit_point(keys.policy, keys.home, commit_point)
     choice = _choose_if_any(request, trust, scratch, has_commit_point=commit_point is not None)
     has_root_key = keys.root_key.exists() if choice is None else choice.has_root_key
+    restored_keys = None if choice is None else choice.keys
     log = request.own_log
     if log is not None and not request.findings.gives_way_to(choice.leaves if choice else None):
         has_root_key = log.load_root_key(keys.root_key) is not None
+        restored_keys = RestoredKeys.of(log)
         if choice is not None and choice.damaged:
-            leaves = [leaf_hash(raw) for _, raw in log.entries(0)]
-            damaged = tuple(one for one in choice.damaged if not one.is_part_of(leaves))
-            choice = replace(choice, damaged=damaged)
+            damaged, given_up = _sort_damaged(choice.damaged, log)
+            choice = replace(choice, damaged=damaged, given_up=choice.given_up + given_up)
     return Plan(
         origin=keys.origin,
         fingerprint=trust.fingerprint,
@@ -140,7 +144,18 @@ def make_plan(request: Request, scratch: Path) -> Plan:
         vault=request.vault or _find_own_vault_backup(request),
         has_vault=request.has_vault,
         uses_root_key=request.may_use_root_key and has_root_key,
+        restored_keys=restored_keys,
     )
+
+
+def _sort_damaged(
+    damaged: Sequence[Damaged], log: LogToRestore
+) -> tuple[tuple[Damaged, ...], tuple[Damaged, ...]]:
+    """Return the backups that may have entries which the machine's *log* lacks, and those whose history it has given up."""
+    history = History(log.files, ())
+    others = [one for one in damaged if not one.is_part_of(history.leaves)]
+    given_up = tuple(filter(history.has_given_up, others))
+    return tuple(one for one in others if one not in given_up), given_up
 
 
 def _find_passed_over(request: Request, choice: Choice | None, scratch: Path) -> PassedOver:
@@ -207,6 +222,12 @@ def _choose_if_any(
     try:
         return _choose(request, trust, scratch)
     except tolerated as error:
+        note(error)
+        return None
+    except NoIntactBackupError as error:
+        log = request.own_log
+        if request.backup is not None or log is None or _sort_damaged(error.damaged, log)[0]:
+            raise
         note(error)
         return None
 

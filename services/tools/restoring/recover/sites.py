@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
 from services.common.installation.home_folder import RECORD
 from services.common.installation.private_files import write_private_file
+from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.reporting.engine.database import sqlite_url
 from services.tools.restoring.recover.site_settings import SettingsFileError, SiteSettings
 from services.tools.restoring.repair.redis_files import check_redis_files
 from services.tools.restoring.repair.start import repair_or_stop
 from services.tools.restoring.repair.stores import Stores
-from services.tools.restoring.steps.unfinished_restore import RECOVERY_MARK
 from services.tools.running.runtime.compose_host import ComposeHost
 from services.tools.running.serve.children import kill_orphans
 from services.tools.running.serve.data_folder import DataFolder

@@ -13,6 +13,7 @@ from sqlalchemy import make_url
 
 from services.caretaker.backups.settings import BackupSettings
 from services.common.access.mode import read_mode, store_mode
+from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.installation.scratch import folder_for_keys
 from services.common.vault import VaultInUseError
 from services.notifications.backup import has_addresses
@@ -32,7 +33,7 @@ from services.tools.restoring.recover.surroundings import survey
 from services.tools.restoring.steps.backup_restore import OPENING, format_contents, run_restore
 from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, chown_to_folder_owner
 from services.tools.restoring.steps.restored_access import restored_mode
-from services.tools.restoring.steps.unfinished_restore import RECOVERY_MARK, unfinished_position
+from services.tools.restoring.steps.unfinished_restore import unfinished_position
 from services.tools.restoring.steps.vault_restore import restore_vault
 from thidua.atomic_files import write_whole
 from thidua.cli.terminal import echo
@@ -80,7 +81,8 @@ class Recovery:
     """
     A plan that the operator has agreed to.
 
-    ``own_log`` is the machine's verified archive, if it has one. ``named_keys`` is the copy that she gave.
+    ``own_log`` is the machine's verified archive, if it has one. ``named_keys`` is the copy that she gave,
+    and ``arguments`` repeat her command.
     """
 
     site: Site
@@ -90,6 +92,7 @@ class Recovery:
     consent: Consent
     own_log: LogToRestore | None
     scratch: Path
+    arguments: list[str]
 
     def run(self) -> None:
         """Install the keys and settings that are missing, and bring back the log and the vault."""
@@ -105,7 +108,12 @@ class Recovery:
                 has_older_addresses=False,
                 is_new_machine=not (found.has_record or found.has_log),
             )
-            outcome = self._mark(outcome, stage="restoring")
+            if self.plan.may_lose:
+                # A second run may no longer see the backups that showed these.
+                lost_keys = sorted({*outcome.lost_keys, *self.plan.lost_keys})
+                keys = {"lacks_staff_key": self.plan.lacks_staff_key, "lost_keys": lost_keys}
+                outcome = outcome.model_copy(update=keys)
+            outcome = self._mark(outcome, stage="restoring", arguments=self.arguments)
             # Closed from the start, so that no interruption leaves the site open.
             closed = self.plan.settings.closed_by(site.closing_line(self.plan.settings))
             with site.prepared(self.keys, closed) as variables:

@@ -62,4 +62,5 @@ def survey(site: Site, settings: SiteSettings, keys: KeysCopy, copy: Path | None
         keeps_backups_elsewhere=bool(has_bucket) or is_confirmed(stores.home),
         unconfirmed_folder=None if is_confirmed(stores.home) else outside,
         unconfirmed_keys=str(copy) if copy and is_asked else None,
+        copy_with_root_key=str(copy) if copy and keys.root_key.exists() else None,
     )

@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 import json
-from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from services.archive.store import PUBLIC
 from services.caretaker.backups.verified_log import NotRestoredError
+from services.common.installation.recovery_mark import (
+    RECOVERY_MARK,
+    RUN_AGAIN,
+    UNFINISHED,
+    RecoveryMark,
+)
 from services.common.installation.suggestions import with_commands
 from services.tools.restoring.steps.restore_log import running_services
 from services.tools.restoring.steps.stored_data import (
@@ -17,12 +22,12 @@ from services.tools.restoring.steps.stored_data import (
 )
 from thidua.atomic_files import write_whole
 from thidua.errors import StopError
-from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, read_inside
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
     from pathlib import Path
 
     from services.caretaker.backups.settings import BackupSettings
@@ -30,30 +35,21 @@ if TYPE_CHECKING:
     from thidua_server.redis_log.redis_log import RedisLog
 
 MARK: Final = "unfinished-restore.json"
-RECOVERY_MARK: Final = "unfinished-recovery.json"
-"""The mark of ``thidua recover``, whose steps go on after its restore."""
 
 
 class RestoreUnfinishedError(StopError):
     """A start has found what an interrupted restore or recovery left."""
 
-    def __init__(self, installation: Installation) -> None:
-        super().__init__(both("Việc khôi phục chưa xong.", "The recovery is unfinished."))
-        advice = both(
-            "Hãy chạy lại lệnh sau, với cùng bản sao khóa và bản sao lưu như lần trước:",
-            "Run this again, with the same copy of the keys and backups as before:",
-        )
-        self.remedy = with_commands(advice, installation.recover_command())
+    def __init__(self, installation: Installation, arguments: Sequence[str]) -> None:
+        super().__init__(UNFINISHED)
+        self.remedy = with_commands(RUN_AGAIN, installation.recover_command(*arguments))
 
 
 def check_finished(archive: Path, installation: Installation) -> None:
     """Raise :class:`RestoreUnfinishedError` if the system of *archive* must not start yet."""
-    is_ready = True
-    # Release 0.13.0 wrote no stage, and a system may have run beside its mark since.
-    with suppress(FileNotFoundError, ValueError, LookupError):
-        is_ready = json.loads((archive / RECOVERY_MARK).read_bytes())["stage"] == "starting"
-    if not is_ready or unfinished_position(archive) is not None:
-        raise RestoreUnfinishedError(installation)
+    mark = RecoveryMark.read(archive)
+    if (mark and not mark.allows_start) or unfinished_position(archive) is not None:
+        raise RestoreUnfinishedError(installation, mark.arguments if mark else ())
 
 
 def begin_restore(archive: Path, position: int) -> None:

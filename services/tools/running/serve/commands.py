@@ -24,6 +24,7 @@ from services.common.access.settings import configured_mode
 from services.common.boot_clock import wait_for_clock
 from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.partition import PARTITION, require_default_partition
+from services.common.installation.recovery_mark import RecoveryMark
 from services.common.installation.suggestions import FOLDER, Installation
 from services.tools.installing.policy_file import prepare_paper_record
 from services.tools.installing.setup.form import ask_in_browser
@@ -337,7 +338,11 @@ def _run_operator_command(
 def _explain_stop(folder: DataFolder) -> None:
     """End the status of a stopped system with the command to run, unless it is to report in full."""
     stores = Stores.from_environment(repair_environment(folder))
-    if loss := describe_loss(stores, may_ask_redis=False):
+    loss = describe_loss(stores, may_ask_redis=False)
+    if mark := RecoveryMark.read(folder.archive_dir):
+        unfinished = RestoreUnfinishedError(stores.installation, mark.arguments)
+        loss = concat(unfinished, "\n", unfinished.printed_advice())
+    if loss:
         echo(concat(both("KHÔNG CHẠY", "NOT RUNNING"), "\n", loss))
         raise typer.Exit(1)
     if chosen_language():

@@ -29,8 +29,18 @@ from tests.bench.serving import prepare_data_folder, serving
 from tests.bench.starting import THIDUA
 from tests.support.clock import real_now
 from tests.support.paths import THREE
+from tests.support.waiting import wait_until
+from tests.tools.running.serve.keys import register_key
 from tests.tools.running.serve.recovery import record_new_unit, root_publisher
-from tests.tools.running.serve.running import IDENTITY, ORIGIN, Served, entry, succeeded, thidua
+from tests.tools.running.serve.running import (
+    AUTHORITY,
+    IDENTITY,
+    ORIGIN,
+    Served,
+    entry,
+    succeeded,
+    thidua,
+)
 from thidua.cli.witness import witness_server
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
@@ -48,6 +58,7 @@ PASSPHRASE = "ruộng bậc thang mùa nước đổ ải"
 FUTURE, OLDER, NEWEST = (
     f"{day}T190000Z-5c1e9a07" for day in ("2999-01-04", "2020-11-23", "2020-11-24")
 )
+CLERK = f"{AUTHORITY}/van-thu"
 TLS = "THIDUA_TLS_CERTIFICATE=chain.pem\n"
 CLOSED = "THIDUA_LISTEN=127.0.0.1"
 KILLED_AT = """
@@ -80,6 +91,8 @@ def lost(tmp_path_factory):
         authority = root_publisher(served)
         for name in (FUTURE, OLDER, NEWEST):
             record_new_unit(served.url, authority)
+            if name == NEWEST:
+                register_key(served, authority, authority.source, CLERK)
             ends[name] = record_new_unit(served.url, authority)
             served.wait_until_verifiable(ends[name])
             succeeded(served.admin("backup", folder / "nas" / name))
@@ -218,6 +231,56 @@ def test_a_damaged_newest_backup_gives_up_its_entries_only_with_consent(lost, ne
 
     named = succeeded(recover(new, *shlex.split(stopped.stderr.splitlines()[-1]), "--yes"))
     assert (restored_end(new), given_up in named) == (lost.ends[OLDER], True)
+    assert (f"{NEWEST}: DAMAGED" in named, f"{NEWEST}: to entry" in named) == (True, False)
+
+
+def test_a_recovery_that_leaves_the_authority_no_key_says_so_before_consent_and_names_the_step(
+    lost, new
+):
+    assert "log invite" not in recover(new, new.nas, typed="n\n").stdout
+    next((new.nas / NEWEST / "archive" / "tile" / "0").rglob("*.p/*")).write_text("damaged")
+
+    done = recover(new, new.nas / OLDER, "--without-root-key", "--yes")
+
+    plan, _, steps = succeeded(done).partition("WHAT REMAINS TO DO")
+    for fact in (
+        "no key of a person at the authority",
+        "log invite",
+        f"registered these keys: {CLERK}.",
+    ):
+        assert fact in plan.partition("RESTORED")[0]
+    assert "records the restore itself" not in plan
+    assert "restore that one" not in done.stderr
+    order = (f"log invite --root-key {new.keys}", "Record the restore", "KEY_UNKNOWN", CLERK)
+    assert sorted(order, key=steps.index) == list(order)
+    (new.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\n")
+    new.start()
+    wait_until(lambda: f"{new.data} log invite" in new.admin("status").stdout, "the advice")
+    key = register_key(new, lost.authority, lost.authority.source, CLERK)
+    wait_until(
+        lambda: "log invite" not in (status := new.admin("status").stdout) and key.kid in status,
+        "its end",
+    )
+
+
+def test_what_the_machines_own_log_has_given_up_stops_no_recovery(lost, new):
+    succeeded(recover(new, new.nas / FUTURE, "--yes"))
+    (new.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\n")
+    new.start()
+    new.wait_until_verifiable(position := record_new_unit(new.url, lost.authority))
+    new.kill_all()
+    shutil.rmtree(new.data / "redis")
+    (new.data / "settings.env").write_text(f"THIDUA_BACKUP_DIR={new.nas}\n")
+    for path in (new.nas / NEWEST / "archive" / "tile" / "entries").rglob("*.p/*"):
+        path.write_text("damaged")
+
+    plan = recover(new, typed="n\n")
+    assert (plan.returncode, "gives up" in plan.stdout) == (1, False)
+    assert "an earlier restore gave up its history" in plan.stdout
+
+    for name in (FUTURE, OLDER):
+        shutil.rmtree(new.nas / name)
+    assert f"kept, to entry {position}" in succeeded(recover(new, "--yes"))
 
 
 def test_the_plan_for_a_named_backup_says_what_the_backups_beside_it_have_more(lost, new):
@@ -344,6 +407,9 @@ def test_a_recovery_that_is_killed_finishes_when_it_is_run_again(lost, new, step
     )
     assert killed.returncode == -9
     assert not any(new.data.rglob("root*.pem"))
+    status = new.admin("status").stdout
+    assert "The recovery is unfinished" in status
+    assert f" recover {keys} {new.nas} --vault {new.folder / 'vault'}\n" in status
 
     assert "resent" in succeeded(recover(new, *options, keys=keys, typed=f"{PASSPHRASE}\n"))
 
@@ -417,6 +483,42 @@ def pool(lost, tmp_path_factory):
     return SimpleNamespace(folder=folder, contained=contained)
 
 
+def choose(lost, nas, scratch):
+    keys = KeysCopy(lost.folder / "plain")
+    trust = trust_commit_point(keys.policy, keys.home, None)
+    return choose_backup(FolderSource(nas), nas, keys, trust, scratch, real_now())
+
+
+def test_a_damaged_backup_is_no_loss_only_if_a_recorded_restore_gave_it_up(lost, pool, tmp_path):
+    nas = tmp_path / "nas"
+    for name in (NEWEST, "restored", "restored-again"):
+        shutil.copytree(pool.folder / name, nas / name)
+
+    for name, expected in ((NEWEST, []), ("restored-again", [str(nas / "restored-again")])):
+        for path in (path for path in (nas / name).rglob("*") if path.is_file()):
+            content = path.read_bytes()
+            path.write_bytes(content[:-2] + b"?" + content[-1:])
+            damaged = [one.name for one in choose(lost, nas, tmp_path).damaged]
+            assert damaged == expected, path
+            path.write_bytes(content)
+
+
+def test_a_backup_with_unreadable_entries_that_is_newer_than_the_restore_may_record_another(
+    lost, pool, tmp_path
+):
+    nas = tmp_path / "nas"
+    for name in (NEWEST, "restored"):
+        shutil.copytree(pool.folder / name, nas / name)
+    shutil.rmtree(nas / NEWEST / "archive" / "tile" / "entries")
+    assert not choose(lost, nas, tmp_path).damaged
+
+    rewrite_manifest(
+        nas / NEWEST, lambda document: document.update(made="2999-01-04T19:00:00.000Z")
+    )
+
+    assert choose(lost, nas, tmp_path).damaged
+
+
 def damage_a_file(backup, chance):
     files = [
         file.path for file in read_manifest(backup).files if (backup / file.path).stat().st_size
@@ -450,12 +552,10 @@ def test_any_folder_gives_the_longest_current_history_or_names_what_is_given_up(
     for name in chance.sample(foreign, chance.randrange(len(foreign))):
         (nas / name).parent.mkdir(parents=True, exist_ok=True)
         (nas / name).write_text('{"name": "Trang tin"}')
-    keys = KeysCopy(lost.folder / "plain")
-    trust = trust_commit_point(keys.policy, keys.home, None)
 
     refusal = ""
     try:
-        choice = choose_backup(FolderSource(nas), nas, keys, trust, tmp_path, real_now())
+        choice = choose(lost, nas, tmp_path)
     except NoIntactBackupError as error:
         refusal = str(error)
 
@@ -466,7 +566,9 @@ def test_any_folder_gives_the_longest_current_history_or_names_what_is_given_up(
         return
     chosen = choice.folder.name
     damaged = {Path(one.name).name for one in choice.damaged}
-    named = damaged | {Path(one.name).name for one in choice.superseded}
+    given_up = {Path(one.name).name for one in choice.given_up}
+    assert given_up <= harmed & {OLDER, NEWEST}
+    named = damaged | given_up | {Path(one.name).name for one in choice.superseded}
     assert chosen not in harmed
     assert damaged <= harmed
     assert set(present) <= set().union(*(pool.contained[name] for name in (chosen, *named)))

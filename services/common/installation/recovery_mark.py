@@ -1,0 +1,40 @@
+"""The file by which ``thidua recover`` tells a start and the status that it has not finished."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, Self
+
+from pydantic import BaseModel, ValidationError
+
+from thidua.language import both
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+RECOVERY_MARK: Final = "unfinished-recovery.json"
+"""The mark of ``thidua recover``, whose steps go on after its restore."""
+UNFINISHED: Final = both("Việc khôi phục chưa xong.", "The recovery is unfinished.")
+RUN_AGAIN: Final = both(
+    "Hãy chạy lại lệnh sau, với cùng bản sao khóa và bản sao lưu như lần trước:",
+    "Run this again, with the same copy of the keys and backups as before:",
+)
+
+
+class RecoveryMark(BaseModel):
+    """How far an interrupted recovery came, and the arguments of its command."""
+
+    stage: str
+    arguments: list[str] = []
+
+    @classmethod
+    def read(cls, archive: Path) -> Self | None:
+        # Release 0.13.0 wrote no stage, and a system may have run beside its mark since.
+        try:
+            return cls.model_validate_json((archive / RECOVERY_MARK).read_bytes())
+        except FileNotFoundError, ValidationError:
+            return None
+
+    @property
+    def allows_start(self) -> bool:
+        """Whether only the start and the list of the remaining steps are left."""
+        return self.stage == "starting"
