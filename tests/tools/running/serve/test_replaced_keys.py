@@ -98,7 +98,7 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
 
         remaining = "the log's key was replaced; still to be replaced: 2 other keys;"
         wait_until(lambda: remaining in warnings(served), lambda: warnings(served))
-        assert "only one key" in warnings(served)
+        assert "no person at the authority can sign" in warnings(served)
         succeeded(served.admin("log", "replace-door-key", "services/door-2", "--yes"))
         wait_until(
             lambda: "still to be replaced: 1 other key;" in warnings(served), "the door's step"

@@ -27,6 +27,7 @@ COMPOSE = yaml.safe_load((Path(__file__).parents[4] / "deploy/compose.yaml").rea
 PASSPHRASE_TWICE = "seven words that nobody would ever guess\n" * 2
 EXPECTED = {
     Suggestion.STATUS: (0, "gate"),
+    Suggestion.INVITE: (0, "It works once"),
     Suggestion.RUN_BACKUPS: (0, "done"),
     Suggestion.COPY_KEYS: (0, "RECORDED"),
     Suggestion.CONFIRM_KEYS: (0, "RECORDED"),
@@ -157,9 +158,9 @@ def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warn
                 assert "/backups/2" not in line, "the original is no copy"
                 succeeded(paste(fill_in(line, folder), served))
                 pasted.append(line.strip())
-    # No command of the operator's gives the authority a second person.
+    # Only the clerk can use the link.
     [warning] = json.loads(succeeded(served.admin("status", "--json")))["warnings"]
-    assert "only one key" in warning
+    assert "no person at the authority can sign" in warning
     assert (served.folder / "sao-luu").exists()
     for suggestion in Suggestion:
         if (command := installation.command(suggestion)) not in pasted:
