@@ -41,7 +41,10 @@ class Program:
         record(served.url, root_publisher(served), "key-registered.v1", data)
 
     def run(self, *arguments):
-        result = thidua(
+        return succeeded(self.attempt(*arguments))
+
+    def attempt(self, *arguments):
+        return thidua(
             *arguments,
             THIDUA_KID=self.kid,
             THIDUA_SOURCE=self._source,
@@ -50,7 +53,6 @@ class Program:
             THIDUA_URL=self.url,
             THIDUA_OUTBOX=str(self.folder / "outbox"),
         )
-        return succeeded(result)
 
     def send(self, kind, data):
         path = self.folder / "event.json"
@@ -113,7 +115,9 @@ def test_a_lost_day_that_is_resent_in_the_wrong_order_is_left_to_the_auditor(tmp
         receipts.mkdir()
         for program in reversed(programs):
             program.url = restored.url
-            program.run("outbox", "flush")
+            flushed = program.attempt("outbox", "flush")
+            # The backup lacks the file that the member's report cites.
+            assert flushed.returncode == (8 if program is member else 0), flushed.stderr
             (receipts / f"{program.code}.jws").write_text(program.run("outbox", "receipts"))
         last = record_new_unit(restored.url, root_publisher(restored))
         restored.wait_until_verifiable(last)
