@@ -98,8 +98,8 @@ def test_every_address_that_its_pages_linked_to_still_answers(
         plain = address.removeprefix("/en").replace(".xlsx", ".csv")
         return (plain != address and plain in linked) or any(address in old for old in earlier)
 
-    # Up to release 0.4.0, pages linked to their tables' downloads by number.
-    named = (address for address in linked if not re.search(r"bang=\d", address))
+    # Up to release 0.4.0, pages linked to their tables' downloads by number. No paper or mail names the guide's old address.
+    named = (address for address in linked if not re.search(r"bang=\d|/giua-nam$", address))
     addresses = [address for address in named if is_repeated(address) == repeated]
     # The pages come from the release's own tables until these have been replaced.
     fingerprints = f"{system.url('reporting')}/v1/fingerprints"

@@ -85,7 +85,12 @@ def test_keys_are_replaced_twice_and_earlier_backups_restore_only_with_consent(t
         papers = [json.loads((home(served) / "founded.json").read_bytes())["key_fingerprint"]]
         for number in (1, 2):
             served.wait_until_verifiable(record_new_unit(served.url, root))
-            copies = (tmp_path / f"backup-{number}", "--keys", tmp_path / f"keys-{number}")
+            copies = (
+                tmp_path / f"backup-{number}",
+                "--plain-keys",
+                "--keys",
+                tmp_path / f"keys-{number}",
+            )
             succeeded(served.admin("backup", *copies))
             stop(served)
             if number == 1:
