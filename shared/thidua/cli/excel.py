@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
+from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -51,7 +52,15 @@ KindArgument = Annotated[
         )
     ),
 ]
-OutputFile = Annotated[Path, typer.Argument(help=both("Tệp .xlsx mới.", "New .xlsx file."))]
+OutputFile = Annotated[
+    Path,
+    typer.Argument(
+        help=both(
+            "Tệp .xlsx mới; không ghi đè tệp đã có.",
+            "New .xlsx file; an existing one is never overwritten.",
+        )
+    ),
+]
 EventFiles = Annotated[
     list[Path],
     typer.Option(
@@ -99,6 +108,17 @@ class FileError(RejectError):
         super().__init__(f"{path}: {error.strerror or error}")
 
 
+class NotOverwrittenError(RejectError):
+    """Writing a file would destroy one that the user still needs."""
+
+    remedy = both("Hãy chọn tên tệp khác.", "Choose another file name.")
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(
+            concat(f"{path}: ", both("đã có, không ghi đè", "exists and is not overwritten"))
+        )
+
+
 @contextmanager
 def _report_missing_excel_extra() -> Iterator[None]:
     try:
@@ -114,12 +134,23 @@ def _read_file(path: Path) -> bytes:
         raise FileError(path, error) from None
 
 
-def _write_file(path: Path, content: bytes) -> None:
+def _write_file(path: Path, content: bytes, *, overwrite: bool = False) -> None:
     try:
-        path.write_bytes(content)
+        with path.open("wb" if overwrite else "xb") as file:
+            file.write(content)
+    except FileExistsError:
+        raise NotOverwrittenError(path) from None
     except OSError as error:
         raise FileError(path, error) from None
     echo(f"→ {path}", err=True)
+
+
+def _refuse_to_overwrite(inputs: list[Path], outputs: list[Path | None]) -> None:
+    for output, given in product(filter(None, outputs), inputs):
+        # A missing file is no input; reading or writing reports any other fault.
+        with suppress(OSError):
+            if output.samefile(given):
+                raise NotOverwrittenError(output)
 
 
 def _read_sources(sources: list[Path]) -> list[RawEvent]:
@@ -195,13 +226,14 @@ def check_workbook(
     as_json: AsJson = False,
 ) -> None:
     """Check a workbook and list every error; send nothing."""
+    _refuse_to_overwrite([file, *(sources or ())], [marked, events])
     report = _check_file(file, _make_rules_lookup(sources, cycle))
     if marked is not None:
         with _report_missing_excel_extra():
             from thidua.excel.marking import marked as mark  # noqa: PLC0415 - part of thidua[excel]
         book = mark(report)
         if book is not None:
-            _write_file(marked, book)
+            _write_file(marked, book, overwrite=True)
         else:
             echo(
                 both(
@@ -211,7 +243,7 @@ def check_workbook(
                 err=True,
             )
     if events is not None and not report.faults:
-        _write_file(events, unsigned(with_neutral_names(report.events())))
+        _write_file(events, unsigned(with_neutral_names(report.events())), overwrite=True)
     _print_report(report, as_json=as_json)
     if report.faults:
         raise typer.Exit(Exit.REFUSED)

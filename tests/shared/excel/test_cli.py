@@ -44,6 +44,7 @@ def test_a_template_an_export_and_a_check_go_through_files(tmp_path: Path) -> No
     made, events = tmp_path / "mau.xlsx", tmp_path / "su-kien.json"
     assert run("template", "tu-cham", str(made), *FROM, "--unit", "LCA").exit_code == 0
     assert run("check", str(made)).exit_code == 3
+    made = tmp_path / "da-nop.xlsx"
     assert run("export", "tu-cham", str(made), *FROM, "--unit", "LCA").exit_code == 0
     done = run("check", str(made), "--events", str(events), "--json")
     assert done.exit_code == 0
@@ -184,3 +185,25 @@ def test_each_unreadable_event_of_a_known_type_is_named(tmp_path: Path, command:
     assert [f"dòng {line}" in done.stderr for line in (1, 2, 3)] == [True, False, True]
     assert "valid_from" in done.stderr
     assert SCENARIO.name not in done.stderr
+
+
+@pytest.mark.parametrize("command", ["template", "export"])
+def test_an_existing_workbook_is_never_overwritten(tmp_path: Path, command: str) -> None:
+    file = tmp_path / "a.xlsx"
+    file.write_bytes(b"filled")
+    done = run(command, "tu-cham", str(file), *FROM)
+    assert "exists and is not overwritten" in str(done.exception)
+    assert file.read_bytes() == b"filled"
+
+
+@pytest.mark.parametrize("option", ["--marked", "--events"])
+@pytest.mark.parametrize("name", ["a.xlsx", "link.xlsx", "year.jsonl"])
+def test_a_check_never_overwrites_its_input(tmp_path: Path, option: str, name: str) -> None:
+    file, year = tmp_path / "a.xlsx", tmp_path / "year.jsonl"
+    file.write_bytes(score_sheet())
+    year.write_bytes(SCENARIO.read_bytes())
+    (tmp_path / "link.xlsx").symlink_to(file)
+    before = (tmp_path / name).read_bytes()
+    done = run("check", str(file), "--from", str(year), option, str(tmp_path / name))
+    assert isinstance(done.exception, ThiduaError)
+    assert (tmp_path / name).read_bytes() == before
