@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from thidua.contracts import event_of
 from thidua.errors import RejectError
 from thidua.excel.checking import check
-from thidua.excel.forms import FORMS, newest
+from thidua.excel.forms import FORMS
+from thidua.excel.in_force import InForce
 from thidua.excel.template import filled
 from thidua.language import both, concat
 
@@ -30,21 +30,18 @@ class NotExpressibleError(RejectError):
 
 def exported(rules: Rules, events: Iterable[RawEvent], unit: str | None = None) -> bytes:
     """
-    Return a spreadsheet form filled with the recorded events of a cluster's year, for one unit or for all units.
+    Return a spreadsheet form filled with what is in force in a cluster's year, for one unit or for all units.
 
-    As in the log, a later event replaces an earlier one about the same thing. Raises ``NotExpressibleError``
-    if reading the workbook back would not give the same events, for example because of whitespace-only text,
-    a legacy encoding or too many rows.
+    Raises ``NotExpressibleError`` if reading the workbook back would not give the same events, for example
+    because of whitespace-only text, a legacy encoding or too many rows.
     """
     form = FORMS[rules.kind]
-    matching = [
-        data
-        for event in events
-        if event_of(event.type) is event_of(form.wire_type) and event.subject == rules.subject
-        if (data := event.parsed()) is not None
-        if unit in (None, getattr(data, "unit", unit))
+    year = InForce(rules.subject)
+    for event in events:
+        year.apply(event)
+    current = [
+        data for data in year.submissions(form) if unit in (None, getattr(data, "unit", unit))
     ]
-    current = newest(form, matching)
     raw = filled(rules, [row for data in current for row in form.spread(data)])
     if not current:
         return raw

@@ -51,6 +51,11 @@ class Form:
     whole: bool = False
     spare: int = 200
 
+    @property
+    def word(self) -> str:
+        """The short name of the form's event type, such as ``report-submitted``."""
+        return self.wire_type.split(".")[2]
+
 
 def _target_measure_lookup(key: str) -> Callable[[Rules, Mapping[str, Any]], str | None]:
     """
@@ -199,14 +204,9 @@ def title_in(form: Form, subject: str) -> str:
     return f"{form.title} – {subject}"
 
 
-def newest(form: Form, events: list[EventData]) -> list[EventData]:
-    """Return the current events, dropping each one that a later event with the same identity replaces."""
-    current: dict[tuple[object, ...], EventData] = {}
-    for event in events:
-        identity = form.again(event)
-        current.pop(identity, None)
-        current[identity] = event
-    return list(current.values())
+def form_for(data: EventData) -> Form | None:
+    """Return the form that holds events such as *data*, or ``None`` if there is none."""
+    return next((form for form in FORMS.values() if form.word == data.word()), None)
 
 
 def form_of(kind: str) -> Form | None:

@@ -33,6 +33,7 @@ class Attributes:
     day: date | None = field(default=None, compare=False)
     correction: str | None = field(default=None, compare=False)
     line: int = field(default=0, compare=False)
+    hash: str = field(default="", compare=False)
 
 
 def read_attributes(event: dict[str, Any], line: int) -> Attributes:
@@ -40,7 +41,14 @@ def read_attributes(event: dict[str, Any], line: int) -> Attributes:
     day = None
     with suppress(ValueError, OverflowError):
         day = local_day(datetime.fromisoformat(str(event.get("recordedtime") or event.get("time"))))
-    return Attributes(day, event.get("correction"), line)
+    return Attributes(day, event.get("correction"), line, str(event.get("eventhash", "")))
+
+
+def replayed_event(subject: str, data: EventData, attributes: Attributes) -> Event:
+    """Return an event of a file as the judges' functions take it, without a signer or a time."""
+    return Event(
+        "", "", "", subject, _NO_TIME, _NO_TIME, "", data, correction=attributes.correction
+    )
 
 
 class ReplayedYear:
@@ -53,9 +61,7 @@ class ReplayedYear:
         self._cycle_events: dict[str, list[Event]] = defaultdict(list)
 
     def apply(self, subject: str, data: EventData, attributes: Attributes) -> None:
-        event = Event(
-            "", "", "", subject, _NO_TIME, _NO_TIME, "", data, correction=attributes.correction
-        )
+        event = replayed_event(subject, data, attributes)
         if attributes.day:
             self._days.append(attributes.day)
         if subject == self.frame.subject:
