@@ -144,7 +144,7 @@ def test_a_lost_upload_and_a_moved_date_are_listed(year, audit):
 
 @pytest.mark.parametrize(
     ("order", "is_entered_again", "kind"),
-    [(1, False, NO_DIFFERENCE), (-1, False, DIFFERS), (-1, True, NO_DIFFERENCE)],
+    [(1, False, DIFFERS), (-1, False, DIFFERS), (-1, True, NO_DIFFERENCE)],
 )
 def test_a_withholding_must_name_the_same_event_as_before(
     year, audit, order, is_entered_again, kind
@@ -170,7 +170,8 @@ def test_a_withholding_must_name_the_same_event_as_before(
     found = audit(operator)
 
     assert found.kind == kind
-    assert ("check which text is withheld" in found.text) == (kind == DIFFERS)
+    assert ("check which text is withheld" in found.text) == (order == -1 and kind == DIFFERS)
+    assert ("POSITION_LOST" in found.text) == (order == 1)
 
 
 @pytest.mark.parametrize(("returning", "kind"), [(2, NO_DIFFERENCE), (1, DIFFERS)])

@@ -14,7 +14,7 @@ from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.rule_versions import SIGNER_NAMES_ERASABLE_SINCE
+from thidua.deciding.rule_versions import LOST_POSITION_REFUSED_SINCE, SIGNER_NAMES_ERASABLE_SINCE
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Phrase
 
@@ -49,9 +49,21 @@ def decide_text_withheld(data: u.TextWithheld, context: RegistryContext) -> Judg
     The decision rules cannot look up entries by position, so the log's readers check that the entry belongs
     to this authority.
     """
+    if refusal := check_position_kept(data, context):
+        return refusal
     if data.position in context.registry.withheld_entries:
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     return Recorded()
+
+
+def check_position_kept(data: u.TextWithheld, context: RegistryContext) -> Refused | None:
+    """Refuse an event about an entry that a restore has lost since it was signed, because positions are then used again."""
+    if context.version < LOST_POSITION_REFUSED_SINCE:
+        return None
+    for last_kept, announced in context.root.restores:
+        if data.position > last_kept and context.event.time < announced:
+            return Refused(Code.POSITION_LOST, {"given": data.position})
+    return None
 
 
 def decide_file_taken_down(data: u.FileTakenDown, context: RegistryContext) -> Judgement:

@@ -211,6 +211,8 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             )
         case u.JudgeActivatedV2():
             return _with_judge_version_activated(registry, data, event)
+        case u.LogRestored():
+            return replace(registry, restores=(*registry.restores, (data.position, event.time)))
         case u.ClockAdvanced():
             return replace(registry, clock=data.to)
         case u.AuthorityEstablished() if event.subject != registry.authority:

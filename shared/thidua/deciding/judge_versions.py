@@ -594,6 +594,10 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "Khi mở cuộc biểu quyết về danh hiệu mà bảng xếp hạng chưa được thông qua, thông báo từ chối nêu bước cần làm.",
             "The refusal of a title's ballot on a ranking that is not approved names the step to take.",
         ),
+        Bilingual(
+            "Yêu cầu ẩn hoặc hiển thị lại phần chữ của một mục đã mất, nếu ký trước khi khôi phục sổ, thì bị từ chối, vì số thứ tự đó nay thuộc về sự kiện khác.",
+            "An order to withhold or show an entry's text is refused if it was signed before a restore that lost the entry, because another event now has that position.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

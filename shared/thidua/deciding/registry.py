@@ -229,6 +229,8 @@ class Registry:
     """Read tokens by digest, including revoked ones."""
     imported_awards: frozenset[tuple[str, int, str]] = frozenset()
     """The unit, year and reference of each award that was imported from earlier records."""
+    restores: tuple[tuple[int, datetime], ...] = ()
+    """The last position that each restore kept, and the time at which its announcement was signed."""
     withheld_entries: frozenset[int] = frozenset()
     files_taken_down: frozenset[str] = frozenset()
     offices: tuple[u.RecordingOfficeNamed, ...] = ()

@@ -130,6 +130,7 @@ class Code(StrEnum):
     SOURCE_FILE_REQUIRED = "SOURCE_FILE_REQUIRED"
     SUBMITTED_BY_UNIT = "SUBMITTED_BY_UNIT"
     NEWER_IN_FORCE = "NEWER_IN_FORCE"
+    POSITION_LOST = "POSITION_LOST"
     NOT_OWN_RECORD = "NOT_OWN_RECORD"
     DATE_INVALID = "DATE_INVALID"
     OVERLAP = "OVERLAP"
@@ -1773,6 +1774,22 @@ _ROWS: Final = (
             "A newer version is in force",
             "This event was signed at {given}. Another key signed the version in force later, at {expected}, so it stays.",
             "Read the version in force. To replace it nevertheless, check this machine's clock, and send a new event with a new ID.",
+        ),
+    ),
+    _define_refusal(
+        Code.POSITION_LOST,
+        Stage.RULE,
+        422,
+        "given",
+        vi=(
+            "Mục này đã mất khi khôi phục sổ",
+            "Yêu cầu này ký trước khi khôi phục sổ, nên mục {given} nay có thể là sự kiện khác.",
+            "Khi nội dung đó được gửi lại, hãy tìm mục mới của nó và ký lại yêu cầu. Nếu vừa ký xong, hãy kiểm tra đồng hồ của máy.",
+        ),
+        en=(
+            "A restore has lost this entry",
+            "This event was signed before the log was restored, so entry {given} may now be another event.",
+            "Once the content is resent, find its new entry and sign again. If you have only just signed, check this machine's clock.",
         ),
     ),
     _define_refusal(

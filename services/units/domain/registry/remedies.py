@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final, cast
 
 from services.units.domain.event_context import RegistryContext
 from services.units.domain.rulebook.regulation import ranking_inputs
+from services.units.domain.takedowns import check_position_kept
 from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
@@ -55,6 +56,8 @@ def judge_withdrawal(
     item, registry = cast("EventData", withdrawn_event_data(data)), context.registry
     roles = roles_held(context.event.source, registry, None, None, context.day)
     if refusal := check_publisher_may_withdraw(context.event, item, roles):
+        return refusal
+    if isinstance(item, u.TextWithheld) and (refusal := check_position_kept(item, context)):
         return refusal
     after = registry_without_event(registry, item)
     if after is None:
