@@ -228,8 +228,7 @@ def test_its_backup_is_brought_back_into_an_empty_system(release: str, tmp_path:
 
     assert done.exit_code == 0, done.output
     assert json.loads(done.stdout)["evidence"] == 1
-    # The first two releases were always public. The later backups are of a sandbox that states no mode.
-    assert read_mode(place) == ("public" if release in RELEASED[:2] else "members")
+    assert read_mode(place) == "members"
 
 
 def test_its_trustees_and_voters_open_what_they_kept(release: str, tmp_path: Path) -> None:

@@ -47,8 +47,8 @@ def access(
         store_mode(home, mode)
         note(
             both(
-                "Khởi động lại các tiến trình để áp dụng, rồi sao lưu và sao lại khóa.",
-                "Restart the processes to apply it, then make a backup and copy the keys again.",
+                "Khởi động lại các tiến trình để áp dụng.",
+                "Restart the processes to apply it.",
             )
         )
     stored = read_mode(home)

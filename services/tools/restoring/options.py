@@ -52,8 +52,8 @@ Access = Annotated[
     Mode | None,
     typer.Option(
         help=both(
-            "Ai được xem sổ. Mặc định: như trong bản sao lưu, nếu không rõ thì chỉ thành viên.",
-            "Who may read the log. Default: as in the backup, or else members only.",
+            "Ai được xem sổ. Mặc định: chỉ thành viên, trừ khi cả máy này và bản sao lưu đều ghi là công khai.",
+            "Who may read the log. Default: members only, unless both this machine and the backup say public.",
         )
     ),
 ]

@@ -74,7 +74,8 @@ def test_a_backup_records_the_stricter_mode(tmp_path, stored, setting, recorded)
 @pytest.mark.parametrize(
     ("recorded", "in_keys", "later_entries", "mode", "has_notice"),
     [
-        ("public", None, 0, "public", False),
+        ("public", "public", 0, "public", False),
+        ("public", None, 0, "members", True),
         ("public", "members", 0, "members", True),
         ("public", "public", 1, "members", True),
         ("members", "public", 0, "members", False),
@@ -82,7 +83,7 @@ def test_a_backup_records_the_stricter_mode(tmp_path, stored, setting, recorded)
         (None, "members", 0, "members", False),
     ],
 )
-def test_a_restore_is_public_only_if_the_backup_says_so_of_every_entry(
+def test_a_restore_is_public_only_if_the_machine_and_the_backup_say_so(
     tmp_path, recorded, in_keys, later_entries, mode, has_notice
 ):
     backup = unpacked("installation", tmp_path, "0.3.0") / "backup-without-settings"
@@ -95,6 +96,17 @@ def test_a_restore_is_public_only_if_the_backup_says_so_of_every_entry(
     decision = restored_mode(backup, manifest.log.position + later_entries, tmp_path / "home")
 
     assert (decision.mode, bool(decision.reason)) == (mode, has_notice)
+
+
+def test_copies_from_before_a_log_was_closed_do_not_open_it_on_a_new_machine(tmp_path):
+    backup = unpacked("backup", tmp_path, "0.2.0") / "backup"
+    store_mode(tmp_path / "copy", "public")
+    position = read_manifest(backup).log.position
+
+    decision = restored_mode(backup, position, tmp_path / "new", tmp_path / "copy")
+
+    assert decision.mode == "members"
+    assert "may have been closed since" in decision.reason
 
 
 @pytest.mark.everyday("thidua log")

@@ -16,6 +16,7 @@ from services.caretaker.backups.manifest import (
     read_keys_manifest,
 )
 from services.caretaker.backups.verified_log import load_trust_policy
+from services.common.access.mode import read_mode, store_mode
 from services.common.installation.founding_record import ONLY_ON_THIS_MACHINE, GenesisRecord
 from services.common.installation.home_folder import PRIVATE, RECORD
 from services.common.installation.secret_mounts import MOUNTS
@@ -119,6 +120,10 @@ class KeysCopy:
     def install(self, secrets: Path) -> None:
         """Copy into the folder *secrets* what it lacks. The root key and its predecessors stay off the machine."""
         self.check_fits(secrets)
+        if read_mode(secrets / FOUNDING) is None:
+            # The copy's mode may be older than a decision to close the log.
+            secrets.mkdir(mode=0o700, exist_ok=True)
+            store_mode(secrets / FOUNDING, "members")
         folders = set()
         for source, relative in self._files():
             target = secrets / relative

@@ -34,6 +34,7 @@ class Outcome(BaseModel):
     announced: bool | None = None
     former_key: bool = False
     can_start: bool = True
+    may_have_been_public: bool = False
     lacks_staff_key: bool = False
     """Whether no person at the authority can sign in the restored log."""
     lost_keys: list[str] = []
@@ -60,6 +61,7 @@ class Surroundings:
     ``unconfirmed_keys`` a copy of the keys that the status will ask about.
     """
 
+    is_members_only: bool
     has_root_key: bool
     has_vault: bool
     keeps_backups_elsewhere: bool
@@ -189,6 +191,12 @@ def _describe_opening(site: Site, settings: SiteSettings) -> str:
 
 
 def _afterwards(site: Site, outcome: Outcome, surroundings: Surroundings) -> Iterator[str]:
+    if outcome.may_have_been_public and surroundings.is_members_only:
+        step = both(
+            "Hiện chỉ thành viên xem được sổ. Nếu ngay trước sự cố sổ vẫn công khai, hãy công khai lại:",
+            "Only members can read the log now. If it was still public just before the loss, make it public again:",
+        )
+        yield with_commands(step, site.make_public)
     if not surroundings.has_root_key:
         yield both(
             "Máy này không có khóa gốc: hãy giữ bản sao khóa có khóa gốc, và nêu bản sao đó bằng --root-key khi lệnh cần.",

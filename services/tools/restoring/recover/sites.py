@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
+from services.common.access.mode import OPEN_UNDER_COMPOSE
 from services.common.installation.home_folder import RECORD
 from services.common.installation.private_files import write_private_file
 from services.common.installation.recovery_mark import RECOVERY_MARK
@@ -79,6 +80,10 @@ class Site(Protocol):
     def restart(self) -> Bilingual: ...
 
     @property
+    def make_public(self) -> str:
+        """The commands that let anybody read the log."""
+
+    @property
     def is_started(self) -> bool:
         """Whether the recovery starts the system."""
 
@@ -143,6 +148,10 @@ class ServedSite:
     def start(self) -> str:
         return f"thidua serve --data {shlex.quote(str(self.folder.path))}"
 
+    @property
+    def make_public(self) -> str:
+        return f"{self.start} --access public"
+
     def backup_folders(self, settings: SiteSettings) -> BackupFolders:
         folders = backup_folders(self.folder, settings.values)
         scheduled = Path(folders["THIDUA_BACKUP_DIR"])
@@ -199,6 +208,7 @@ class ComposeSite:
     admin: str = "deploy/admin"
     start: str = "make up"
     restart: Bilingual = _RESTART_COMPOSE
+    make_public: str = f"{OPEN_UNDER_COMPOSE} && make down && make up"
     is_started: bool = True
 
     @property

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import make_url
 
 from services.caretaker.backups.settings import BackupSettings
-from services.common.access.mode import read_mode, store_mode
 from services.common.installation.recovery_mark import RECOVERY_MARK
 from services.common.installation.scratch import folder_for_keys
 from services.common.vault import VaultInUseError
@@ -30,9 +29,9 @@ from services.tools.restoring.recover.own_log import (
 from services.tools.restoring.recover.sites import temporary_stores
 from services.tools.restoring.recover.sources import format_moment
 from services.tools.restoring.recover.surroundings import survey
-from services.tools.restoring.steps.backup_restore import OPENING, format_contents, run_restore
+from services.tools.restoring.steps.backup_restore import format_contents, run_restore
 from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, chown_to_folder_owner
-from services.tools.restoring.steps.restored_access import restored_mode
+from services.tools.restoring.steps.restored_access import is_known_to_be_closed
 from services.tools.restoring.steps.unfinished_restore import unfinished_position
 from services.tools.restoring.steps.vault_restore import restore_vault
 from thidua.atomic_files import write_whole
@@ -101,11 +100,13 @@ class Recovery:
         with site.locked():
             if not read_files(site).has_same_files(found):
                 raise MachineChangedError
-            had_mode = read_mode(site.stores.home) is not None
+            backup = self.plan.choice and self.plan.choice.folder
+            was_closed = is_known_to_be_closed(backup, site.stores.home, self.keys.home)
             outcome = found.mark or Outcome(
                 since="?",
                 may_have_lost=False,
                 has_older_addresses=False,
+                may_have_been_public=not was_closed,
                 is_new_machine=not (found.has_record or found.has_log),
             )
             if self.plan.may_lose:
@@ -119,7 +120,7 @@ class Recovery:
             with site.prepared(self.keys, closed) as variables:
                 os.environ.update(variables)
                 with self._undone_if_refused():
-                    outcome = self._bring_back_log(outcome, had_mode=had_mode)
+                    outcome = self._bring_back_log(outcome)
                 self._finish(self._mark(outcome, stage="restored"), closed)
 
     @contextmanager
@@ -133,7 +134,7 @@ class Recovery:
                 (self.site.archive / RECOVERY_MARK).unlink()
             raise
 
-    def _bring_back_log(self, outcome: Outcome, *, had_mode: bool) -> Outcome:
+    def _bring_back_log(self, outcome: Outcome) -> Outcome:
         stores = self.site.stores
         found = read_files(self.site)
         redis = read_redis(self.site, found.sealed)
@@ -151,8 +152,6 @@ class Recovery:
             )
         )
         backup = choice.folder if choice and found.agrees_with(choice.leaves) else None
-        if not had_mode:
-            self._settle_access(backup, found.end)
         if not found.sealed:
             rebuild_archive(stores, backup, self.scratch)
         elif found.lacks_entries_in_redis:
@@ -193,14 +192,6 @@ class Recovery:
     @property
     def _root_key(self) -> Path | None:
         return self.keys.root_key if self.plan.uses_root_key else None
-
-    def _settle_access(self, backup: Path | None, position: int) -> None:
-        """Store the mode in place of the copy's, which may be older than a decision to close the log."""
-        home = self.site.stores.home
-        decision = restored_mode(backup, position, home)
-        store_mode(home, decision.mode)
-        if decision.reason:
-            echo(concat("  ! ", decision.notice(OPENING)))
 
     def _finish(self, outcome: Outcome, closed: SiteSettings) -> None:
         site = self.site

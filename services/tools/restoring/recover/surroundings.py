@@ -13,6 +13,7 @@ from services.caretaker.backups.schedule.off_machine import (
     check_other_disk,
     resume_confirmation,
 )
+from services.common.access.mode import read_mode
 from services.common.installation.key_digests import key_digests
 from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.keys.files.root_key import ROOT_KEY_FILE
@@ -57,6 +58,7 @@ def survey(site: Site, settings: SiteSettings, keys: KeysCopy, copy: Path | None
         keys.read_secret("backup_bucket_url") or "THIDUA_BACKUP_BUCKET_URL" in settings.values
     )
     return Surroundings(
+        is_members_only=read_mode(site.stores.home) != "public",
         has_root_key=(stores.home / "keys" / ROOT_KEY_FILE).exists(),
         has_vault=stores.vault.exists(),
         keeps_backups_elsewhere=bool(has_bucket) or is_confirmed(stores.home),

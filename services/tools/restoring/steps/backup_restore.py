@@ -105,7 +105,7 @@ if TYPE_CHECKING:
     from services.caretaker.backups.manifest import Manifest
     from thidua.tlog.notes import NoteSigner
 
-OPENING = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"
+_OPENING = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"
 _NO_SNAPSHOT = RedisSnapshot(
     entries=[], waiting={}, incoming={}, receipts={}, answers=[], said={}, clock={}
 )
@@ -244,7 +244,7 @@ def run_restore(
         "missing_keys": checked_keys.missing,
         "key_warnings": checked_keys.warnings,
         "access": decision.mode,
-        "access_notice": decision.notice(OPENING) if decision.reason else None,
+        "access_notice": decision.notice(_OPENING) if decision.reason else None,
         **result,
     }
     show(document, (report or _format_report)(document), as_json=as_json)

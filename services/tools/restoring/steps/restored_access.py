@@ -10,24 +10,40 @@ from services.caretaker.backups.added_files import list_own_files
 from services.caretaker.backups.create import CONFIGURATION
 from services.caretaker.backups.manifest import read_manifest
 from services.common.access.mode import ACCESS, Mode, ModeDecision, decide_mode, read_mode
+from thidua.language import both
 
 if TYPE_CHECKING:
     from pathlib import Path
 
 _ALWAYS_PUBLIC: Final = ("0.1.0", "0.2.0")
 """The releases that had no members-only mode."""
+_MAY_BE_CLOSED: Final = ModeDecision(
+    "members",
+    both(
+        "Lúc sao lưu sổ còn công khai, nhưng sau đó có thể đã đóng, nên chỉ thành viên xem được",
+        "The log was public when it was backed up, but may have been closed since, so it is members-only",
+    ),
+)
 
 
-def restored_mode(backup: Path | None, position: int, *homes: Path) -> ModeDecision:
+def restored_mode(backup: Path | None, position: int, home: Path, *copies: Path) -> ModeDecision:
     """
     Return the mode of a log that is restored up to *position* from a verified *backup*, a commit point, or both.
 
-    The log is public only if the backup says so. The folders *homes* can close it, but cannot open it,
-    because a copy of the keys may be older than the decision to close the log.
+    A backup and the *copies* of the keys may be older than a decision to close the log. So they can close it,
+    but it stays public only if the machine's own *home* folder has survived and agrees.
     """
-    stored: Mode | None = "members" if "members" in map(read_mode, homes) else None
     stated = None if backup is None else _stated_mode(backup, position)
-    return decide_mode(stored, stated, None)
+    is_closed = is_known_to_be_closed(backup, home, *copies)
+    if stated == "public" and (is_closed or read_mode(home) is None):
+        return _MAY_BE_CLOSED
+    return decide_mode("members" if is_closed else None, stated, None)
+
+
+def is_known_to_be_closed(backup: Path | None, *homes: Path) -> bool:
+    """Return whether the *backup* or one of the folders *homes* says that the log is members-only."""
+    stated = None if backup is None else _stated_mode(backup, 0)
+    return "members" in (stated, *map(read_mode, homes))
 
 
 def _stated_mode(backup: Path, position: int) -> Mode | None:

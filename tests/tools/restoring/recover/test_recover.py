@@ -19,6 +19,7 @@ from services.archive.store import SealedLog
 from services.caretaker.backups.bucket_copy import BackupBucket
 from services.caretaker.backups.manifest import checksum_file_content, read_manifest
 from services.caretaker.backups.retention import BackupName
+from services.common.access.mode import read_mode
 from services.common.installation.founding_record import GenesisRecord
 from services.tools.backing_up.backup_trust import trust_commit_point
 from services.tools.restoring.recover.choice import NoIntactBackupError, choose_backup
@@ -198,9 +199,12 @@ def test_an_encrypted_copy_and_a_folder_give_a_working_site_without_the_root_key
         "resent",
         "confirm-folder",
         "stolen",
+        "--access public",
     ):
         assert step in steps
     assert "Record the restore" not in steps
+    # The backup and the copy of the keys say "public", but the log may have been closed since.
+    assert read_mode(new.data / "secrets" / "founding") == "members"
     assert b"added" not in contents(new.data).values()
     assert not [*new.data.rglob("root*.pem"), *unpacked_keys(lost), *new.data.rglob("unfinished*")]
     assert not any((new.folder / "scratch").iterdir())
@@ -211,7 +215,7 @@ def test_an_encrypted_copy_and_a_folder_give_a_working_site_without_the_root_key
     end = lost.ends[NEWEST]
     assert read_manifest(new.nas / NEWEST).log.position == end
     (new.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\n")
-    new.start()
+    new.start("--access", "public")
     assert entry(new.url, end) == lost.last
     announced = recorded_event(read_entry(end + 1, entry(new.url, end + 1))).data
     assert (type(announced), announced.position) == (LogRestored, end)
@@ -254,7 +258,7 @@ def test_a_recovery_that_leaves_the_authority_no_key_says_so_before_consent_and_
     order = (f"log invite --root-key {new.keys}", "Record the restore", "KEY_UNKNOWN", CLERK)
     assert sorted(order, key=steps.index) == list(order)
     (new.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\n")
-    new.start()
+    new.start("--access", "public")
     wait_until(lambda: f"{new.data} log invite" in new.admin("status").stdout, "the advice")
     key = register_key(new, lost.authority, lost.authority.source, CLERK)
     wait_until(
@@ -266,7 +270,7 @@ def test_a_recovery_that_leaves_the_authority_no_key_says_so_before_consent_and_
 def test_what_the_machines_own_log_has_given_up_stops_no_recovery(lost, new):
     succeeded(recover(new, new.nas / FUTURE, "--yes"))
     (new.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\n")
-    new.start()
+    new.start("--access", "public")
     new.wait_until_verifiable(position := record_new_unit(new.url, lost.authority))
     new.kill_all()
     shutil.rmtree(new.data / "redis")
@@ -303,7 +307,7 @@ def test_read_models_that_are_ahead_are_named_as_a_loss_and_keep_no_restored_log
     lost, new
 ):
     succeeded(recover(new, new.nas, "--yes"))
-    new.start()
+    new.start("--access", "public")
     record_new_unit(new.url, lost.authority)
     entry(new.url, position := record_new_unit(new.url, lost.authority))
     new.kill_all()
@@ -316,7 +320,7 @@ def test_read_models_that_are_ahead_are_named_as_a_loss_and_keep_no_restored_log
     copy = new.nas / NEWEST / "archive"
     root_key = ("--root-key", new.keys)
     succeeded(new.admin("log", "restore", copy, "--reason", "Mất ổ đĩa", *root_key))
-    new.start()
+    new.start("--access", "public")
     assert record_new_unit(new.url, lost.authority) == lost.ends[NEWEST] + 2
 
 
@@ -420,7 +424,7 @@ def test_a_recovery_that_is_killed_finishes_when_it_is_run_again(lost, new, step
     ]
     assert (new.data / "settings.env").read_text().count(CLOSED) == 1
     (new.data / "settings.env").write_text("THIDUA_BACKUP_HOURS=0\n")
-    new.start()
+    new.start("--access", "public")
     assert record_new_unit(new.url, lost.authority) == lost.ends[NEWEST] + 2
 
 
@@ -428,7 +432,7 @@ def test_a_recovery_that_is_killed_finishes_when_it_is_run_again(lost, new, step
 def test_a_system_that_went_on_after_an_unfinished_restore_is_not_overwritten(lost, new):
     succeeded(recover(new, new.nas, "--yes"))
     mark = new.data / "archive" / "unfinished-restore.json"
-    new.start()
+    new.start("--access", "public")
     position = record_new_unit(new.url, lost.authority)
     new.wait_until_verifiable(position)
     new.kill_all()
@@ -438,7 +442,7 @@ def test_a_system_that_went_on_after_an_unfinished_restore_is_not_overwritten(lo
     again = new.admin("restore", new.nas / NEWEST, "--reason", "Chạy lại nhầm")
 
     assert (again.returncode, "is not empty" in again.stderr) == (1, True)
-    new.start()
+    new.start("--access", "public")
     assert record_new_unit(new.url, lost.authority) == position + 1
 
 
@@ -579,7 +583,7 @@ def test_a_log_without_its_keys_is_kept_and_a_lost_log_comes_back_beside_its_key
     succeeded(recover(new, new.nas / OLDER, "--yes"))
     settings = new.data / "settings.env"
     settings.write_text(f"THIDUA_BACKUP_DIR={new.folder / 'own'}\n")
-    new.start()
+    new.start("--access", "public")
     position = record_new_unit(new.url, lost.authority)
     new.wait_until_verifiable(position)
     succeeded(new.admin("backups", "run"))
@@ -683,7 +687,7 @@ def test_a_backup_and_keys_of_release_0_12_are_recovered(new):
 
     succeeded(recover(new, backup, "--yes", keys=keys))
 
-    new.start()
+    new.start("--access", "public")
     assert record_new_unit(new.url, root_publisher(SimpleNamespace(data=data))) == (
         read_manifest(backup).log.position + 2
     )
