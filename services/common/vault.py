@@ -136,6 +136,19 @@ class RetentionNotOverError(RejectError):
         )
 
 
+class RetentionOverError(RejectError):
+    """The error raised on an attempt to read a row after the last day on which it may be stored."""
+
+    remedy = both(
+        "Hãy xóa bằng thidua vault erase với --ground retention-over.",
+        "Erase it with thidua vault erase and --ground retention-over.",
+    )
+
+    def __init__(self, ref: str, until: date) -> None:
+        ended = both(f"đã hết thời hạn lưu ngày {until}", f"its retention ended on {until}")
+        super().__init__(concat(f"{ref}: ", ended))
+
+
 @dataclass(frozen=True, slots=True)
 class Erasure:
     """
@@ -196,6 +209,13 @@ class Vault:
         if row_data is None:
             raise NotInVaultError(ref)
         return row_data
+
+    def get_unexpired(self, ref: str, today: date) -> DisclosedRow:
+        """Return a row that may be shown to somebody; raise :class:`RetentionOverError` after its last day."""
+        row = self.get(ref)
+        if today > row.keep_until:
+            raise RetentionOverError(ref, row.keep_until)
+        return row
 
     def stored_rows(self) -> list[DisclosedRow]:
         """Return all stored rows, ordered by unit and subject."""

@@ -59,6 +59,8 @@ from thidua.signing import ParsedJws, VerifyingKey
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
+    from datetime import date
+
     from thidua.log import Entry
 
 PAGE_SIZE: Final = 1000
@@ -285,7 +287,7 @@ def put(
 @command_help("Những gì kho giữ và đã xóa, không có tên ai.")
 def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
     """List stored and erased rows, without personal names."""
-    today = local_day(WallClock().now())
+    today = _today()
     with _open_vault(vault) as store:
         rows, erased = store.stored_rows(), store.erasure_records()
     stored_rows = [row.model_dump(mode="json", exclude={"salt", "value"}) for row in rows]
@@ -317,7 +319,7 @@ def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
 def show_row(ref: _Ref, vault: _VaultUrl) -> None:
     """Print one row, including the person's name."""
     with _open_vault(vault) as store:
-        row = store.get(ref)
+        row = store.get_unexpired(ref, _today())
     typer.echo(json.dumps(row.model_dump(mode="json"), ensure_ascii=False, indent=1))
 
 
@@ -356,7 +358,7 @@ def disclose(
         settings = identity(key_file=path, kid=kid, source=source, origin=origin)
         key = settings.key()
     with _open_vault(vault) as store:
-        rows = tuple(store.get(ref) for ref in refs)
+        rows = tuple(store.get_unexpired(ref, _today()) for ref in refs)
     by = settings.need("source")
     for row in rows:
         if by not in row.speakers:
@@ -494,11 +496,15 @@ def _erase_and_publish(
     planned = Erasure(ref, row.unit, row.subject, row.commitment, ground, basis)
     # Validate the event first, so that nothing is deleted if the log would reject it as malformed.
     checked_form(PersonalDataErased.TYPE, row.subject.split("/")[0], planned.to_event_data())
-    erasure = store.erase(ref, ground=ground, basis=basis, today=local_day(WallClock().now()))
+    erasure = store.erase(ref, ground=ground, basis=basis, today=_today())
     published = publish_erasure(erasure, settings, wait=wait)
     if published.state is State.RECORDED and published.answer is not None:
         store.set_erasure_position(ref, int(published.answer["position"]))
     return published
+
+
+def _today() -> date:
+    return local_day(WallClock().now())
 
 
 @contextmanager

@@ -14,6 +14,7 @@ from services.common.vault import (
     DuplicateReferenceError,
     NotInVaultError,
     RetentionNotOverError,
+    RetentionOverError,
     Vault,
     VaultUnavailableError,
 )
@@ -99,6 +100,12 @@ def test_retention_is_over_on_the_day_after_the_last_one_and_no_sooner(vault: Va
         erase(vault, ground="retention-over", today=last)
     assert vault.get(REFS["LCA"])
     assert erase(vault, ground="retention-over", today=date(2028, 1, 1)).ground == "retention-over"
+
+
+def test_a_name_is_given_out_until_its_last_day_and_no_longer(vault):
+    assert vault.get_unexpired(REFS["LCA"], date(2027, 12, 31)) == row("LCA")
+    with pytest.raises(RetentionOverError):
+        vault.get_unexpired(REFS["LCA"], date(2028, 1, 1))
 
 
 def bytes_of(folder: Path) -> bytes:
