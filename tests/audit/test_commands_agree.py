@@ -50,3 +50,10 @@ def test_a_question_without_a_ballot_lists_the_years_ballots(year):
 
     assert answer.exit_code == 2
     assert all(f"phieu-{number}" in answer.output for number in (1, 2, 3, 4))
+
+
+def test_a_mistyped_year_is_not_found_and_does_not_fail_the_log(year):
+    packed, fingerprint = year
+    words = ["explain", packed, "ranking", "BVHTTDL/BGPB/2002", "--fingerprint", fingerprint]
+
+    assert RUN.invoke(APP, words).exit_code == 5

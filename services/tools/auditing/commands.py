@@ -47,7 +47,7 @@ from thidua.audit.log_position import BeyondError, position_before, read_moment
 from thidua.audit.newer_key import find_newer_key
 from thidua.audit.unknown_entries import find_unknown_entry
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
-from thidua.cli.answers import MachineFaultError
+from thidua.cli.answers import Exit, MachineFaultError
 from thidua.cli.archive_source import (
     FingerprintOption,
     PolicyOption,
@@ -370,8 +370,8 @@ def diff(
     """
     Giải thích một kết quả từ các sự kiện đã ký.
 
-    Mã thoát 0: chuỗi đầy đủ và mọi số tính lại đều khớp với sổ; 4: không khớp; 9: kết quả phụ thuộc vào điều
-    chưa kiểm được.
+    Mã thoát 0: chuỗi đầy đủ và mọi số tính lại đều khớp với sổ; 4: không khớp; 5: sổ không có kết quả này;
+    9: kết quả phụ thuộc vào điều chưa kiểm được.
     """,
     examples=["thidua explain copy ranking BVHTTDL/BGPB/2020 LCA --fingerprint FINGERPRINT"],
 )
@@ -404,7 +404,8 @@ def explain_result(
     Explain a result by the signed events it depends on.
 
     Exits with 0 only if the chain is complete and every recomputed figure equals the recorded one; otherwise
-    with 4. Exits with 9 if the result depends on something that could not be checked.
+    with 4. Exits with 5 if the log has no such result, and with 9 if the result depends on something that
+    could not be checked.
     """
     access = _Access(policy, fingerprint, read_token_file)
     language = language or preferred_language()
@@ -417,6 +418,8 @@ def explain_result(
     if position < archive.size:
         text = f"{output.describe_earlier_state(position, archive.size, language)}\n{text}"
     _print_result(document, text, as_json=as_json)
+    if chain.findings == [chain.not_found]:
+        raise typer.Exit(Exit.NOT_FOUND)
     if chain.findings:
         raise typer.Exit(EXIT_FAILS)
     if chain.is_inconclusive:
