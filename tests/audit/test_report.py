@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 from PIL import Image
+from typer.testing import CliRunner
 
 import thidua
 from services.portal.papers.layout.certificates import Printing, calibration_file
@@ -14,6 +15,7 @@ from tests.audit.held_papers import download, edited
 from tests.audit.reports import audit, parts
 from tests.audit.served_archive import site
 from thidua.audit.verified_archive import hold
+from thidua.cli.app import app
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
@@ -25,8 +27,8 @@ REASON = "Số liệu <script>chưa</script> có xác nhận"
 
 
 @pytest.fixture(scope="module")
-def revised(tmp_path_factory):
-    """The audit of a year in which the authority changed first place and annulled a ballot after the papers were made."""
+def revised_year(tmp_path_factory):
+    """A year in which the authority changed first place and annulled a ballot, and the ranking's paper from before."""
     folder = tmp_path_factory.mktemp("revised")
     lines = until(b.DossierSubmitted)
     data = {"unit": "LCA", "criterion": "I.4", "points": "10", "reason": REASON, "basis": "TB 12"}
@@ -35,9 +37,16 @@ def revised(tmp_path_factory):
     before = archive_of(tmp_path_factory.mktemp("before"), lines).size
     archive = archive_of(folder, [*lines, review, annulment])
     word, _ = download(archive, "xep-hang", folder / "held", before)
+    return archive, word
+
+
+@pytest.fixture(scope="module")
+def revised(revised_year):
+    archive, word = revised_year
+    folder = word.parent.parent
     edited(word, "sua", "word/document.xml", "98,5", "99,5")
     (folder / "held" / "qr.txt").write_text(archive.checkpoint.text, encoding="utf-16")
-    (folder / "held" / "anh.pdf").write_bytes(b"%PDF-1.7")
+    Image.new("L", (9, 9)).save(folder / "held" / "anh.png")
     return audit(archive, folder / "out", evidence=folder / "held", language="en"), word
 
 
@@ -53,6 +62,18 @@ def test_a_paper_is_told_which_results_changed_after_it_and_by_whom(revised):
     assert "Results changed after a paper was made" in report.conclusion
 
 
+def test_the_paper_of_a_replaced_ranking_does_not_pass_verify(revised_year):
+    archive, word = revised_year
+    words = ["verify", str(archive.folder), "--paper", str(word)]
+    words += ["--fingerprint", key_fingerprint(archive.policy)]
+
+    done = CliRunner().invoke(app, words, env={"THIDUA_LANGUAGE": "en"})
+
+    assert done.exit_code == 9, done.output
+    assert done.stdout.startswith(f"These papers are OUT OF DATE: {word.name}.")
+    assert "The log now has: 1. LCH" in done.stdout
+
+
 def test_the_report_shows_what_changed_after_the_conference_with_the_reason_as_text(revised):
     text = parts(revised[0])
     assert "Results changed after a conference" in text["I"]
@@ -66,12 +87,12 @@ def test_the_report_accounts_for_every_file_and_offers_the_rebuilt_paper(revised
     report, word = revised
     text = parts(report)
     assert (report.exit_code, report.verified.holds) == (9, True)
-    assert "1 different from the log's; 2 the same as the log's; 2 not compared" in text["I"]
+    assert "1 different from the log's; 2 overtaken by the log; 2 not compared" in text["I"]
     assert report.conclusion.startswith("These papers DIFFER from the log: sua.docx. The log: all")
     assert "Set up by: Bộ Văn hóa" in text["I"]
     assert "99,5" in text["Annex"]
     assert "dropped or delayed" in text["II"]
-    assert "ask for the Word file" in text["V"]
+    assert "photograph the code" in text["V"]
     assert "Sở VHTTDL Lào Cai (LCA) 0/" in text["IV"]
     assert f"rebuilt/{word.name}" in text["V"]
     assert (report.path.parent / "rebuilt" / word.name).read_bytes() == word.read_bytes()
@@ -123,15 +144,19 @@ def test_rebuilt_papers_are_never_written_among_the_evidence(sealed_year, tmp_pa
         audit(sealed_year, tmp_path / "out", evidence=tmp_path)
 
 
-def test_a_document_in_another_office_format_keeps_the_report_from_passing(sealed_year, tmp_path):
+@pytest.mark.parametrize(
+    ("name", "advice"),
+    [("sua.doc", "save it as .docx"), ("sua.pdf", "ask for the Word"), ("sua.zip", "unpack it")],
+)
+def test_an_unread_document_keeps_the_report_from_passing(sealed_year, tmp_path, name, advice):
     archive = hold(sealed_year.folder, sealed_year.policy)
     download(archive, "xep-hang", tmp_path / "held")
-    (tmp_path / "held" / "sua.doc").write_bytes(b"\xd0\xcf\x11\xe0 another winner")
+    (tmp_path / "held" / name).write_bytes(b"\xd0\xcf\x11\xe0 another winner")
 
     report = audit(archive, tmp_path / "out", evidence=tmp_path / "held", language="en")
 
     assert report.exit_code == 9
-    assert "save it as .docx" in parts(report)["V"]
+    assert advice in parts(report)["V"]
 
 
 def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
@@ -148,21 +173,17 @@ def test_an_ordinary_folder_adds_no_finding(sealed_year, tmp_path):
         "~$p-hang.docx",
         ".~lock.a.docx#",
         "._a.docx",
-        "ban-chup.pdf",
-        "ho-so.zip",
     ):
         (held / name).write_bytes(b"\0")
 
     report = audit(archive, tmp_path / "out", evidence=held, language="en")
 
     assert report.exit_code == 0
-    assert "2 the same apart from their blanks; 5 not compared" in report.conclusion
+    assert "2 the same apart from their blanks; 3 not compared" in report.conclusion
     [scan] = (one for one in report.verified.caveats if one.check in {"V11", "V18"})
     assert scan.en.startswith("anh.JPG: The text was NOT compared: a QR code")
     for words in (
         "“Zxq Văn A”",
-        "ask for the Word file",
-        "unpack it",
         "a certificate has no QR code",
     ):
         assert words in parts(report)["V"]

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from services.portal.papers.layout.ballot_archives import BallotArchiveCache
 from services.portal.papers.layout.blocks import DRAFT_NOTICE
 from services.portal.papers.layout.provenance import provenance_at_position
+from services.portal.papers.pages.catalogue import DOCUMENT_KINDS
 from services.portal.papers.pages.filed_papers import FiledPapers
 from services.reporting.engine.withholding import TextMask
 from services.reporting.projections.log.entries import timeline
@@ -20,12 +21,12 @@ from services.tools.auditing.corrections import flag_outdated_results
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.masking import read_mask
 from services.tools.auditing.names import collect_names
-from services.tools.auditing.overtaken import DecisionReview
+from services.tools.auditing.overtaken import DecisionReview, describe_overtaking
 from services.tools.auditing.rebuilding import PaperFinder
 from services.tools.auditing.replaying import replay_read_models
-from services.tools.auditing.year_results import Key, YearResult, in_words, list_results
+from services.tools.auditing.year_results import RANKING, Key, YearResult, in_words, list_results
 from thidua.audit.caveats import format_time
-from thidua.audit.inspection import Change, RebuiltPaper, Step, Year
+from thidua.audit.inspection import Change, Overtaken, RebuiltPaper, Step, Year
 from thidua.clock import parse_instant, to_ms
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -115,9 +116,20 @@ class _LogInspection:
             line.place == "body" and line.text == DRAFT_NOTICE.text for line in content.lines
         )
         review = DecisionReview(self._read, facts, position, blanks)
-        return rebuilt._replace(
-            overtaken=tuple(review.overtaken(found.document.grants, is_draft=is_draft))
-        )
+        overtaken = [
+            *self._overtaken_ranking(rebuilt, position),
+            *review.overtaken(found.document.grants, is_draft=is_draft),
+        ]
+        return rebuilt._replace(overtaken=tuple(overtaken))
+
+    def _overtaken_ranking(self, paper: RebuiltPaper, position: int) -> Iterator[Overtaken]:
+        kind = DOCUMENT_KINDS.get(paper.kind)
+        if kind is None or "ranking" not in kind.rests_on:
+            return
+        then = self._results(paper.cycle, position).get(RANKING)
+        now = self._results(paper.cycle, self._archive.size).get(RANKING)
+        if then is not None and now is not None and then.text != now.text:
+            yield Overtaken(describe_overtaking(then.text, now.text), is_contradicted=False)
 
     def changes_after(self, position: int, cycle: str | None) -> tuple[Change, ...]:
         if cycle is None:

@@ -63,16 +63,8 @@ class DecisionReview:
             outcome = find(grant, was_recorded=was_recorded)
             if outcome is None:
                 continue
-            text = concat(
-                both("Văn bản ghi", "The paper has"),
-                ": ",
-                self._describe(grant.recipient, grant.title, grant.amount),
-                ". ",
-                both("Sổ nay ghi", "The log now has"),
-                ": ",
-                outcome.text,
-                ".",
-            )
+            granted = self._describe(grant.recipient, grant.title, grant.amount)
+            text = describe_overtaking(granted, outcome.text)
             yield Overtaken(text, is_contradicted=not (is_draft or was_recorded or outcome.is_open))
 
     def _award_outcome(self, grant: Grant, *, was_recorded: bool) -> _Outcome | None:
@@ -143,6 +135,13 @@ class DecisionReview:
         if amount is None:
             return text
         return concat(text, both(f", {display_number(amount)} đồng", f", {amount:,} đồng"))
+
+
+def describe_overtaking(on_paper: str, in_log: str) -> str:
+    """Return the sentences that contrast a paper's result with that of the log's end."""
+    paper = concat(both("Văn bản ghi", "The paper has"), ": ", on_paper)
+    log = concat(both("Sổ nay ghi", "The log now has"), ": ", in_log)
+    return concat(paper, ". ", log, ".")
 
 
 def _dates_in(blanks: Sequence[FilledBlank]) -> list[date]:

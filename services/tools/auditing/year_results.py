@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.reporting.projections.log.corrections import recorded_item_key
 from services.tools.auditing.chain import Explanation
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
 
 Key = tuple[str, ...]
+RANKING: Final[Key] = ("ranking",)
 
 
 class YearResult(NamedTuple):
@@ -43,7 +44,7 @@ def list_results(facts: CycleEvents, sentence_at: Callable[[int], str]) -> dict[
         approval = facts.last_of_type(
             b.RankingApproved, lambda data: data.ranking == ranking.data.version
         )
-        results["ranking",] = _ranking(facts.on_day((approval or ranking).event.day))
+        results[RANKING] = _ranking(facts.on_day((approval or ranking).event.day))
     outcomes = {
         one.data.ballot: (one.data, one.event.day)
         for one in facts.history

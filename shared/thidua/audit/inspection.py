@@ -47,7 +47,7 @@ class Year(NamedTuple):
 
 class Overtaken(NamedTuple):
     """
-    An award on a paper that the log's end does not support.
+    An award or a ranking on a paper that the log's end does not support.
 
     It ``is_contradicted`` unless the paper is a marked draft, the log once recorded it so, or it is still undecided.
     """

@@ -141,13 +141,13 @@ def read_papers(given: Iterable[str | Path]) -> list[Paper]:
 
 
 def read_evidence_file(path: Path, name: str) -> list[Paper]:
-    """Read a paper for the auditor's report, whose result a certificate, a scan or a ZIP file does not change."""
+    """Read a paper for the auditor's report, whose result a certificate or a photograph does not change."""
     papers = _read_file(path, name)
     first = papers[0]
     is_certificate = first.content is not None and first.content.is_certificate
-    # The auditor can save such a document again, and it may be an edited one.
-    is_scan = _is_copy(path) and path.suffix.lower() not in _OTHER_OFFICE_SUFFIXES
-    if first.checkpoint is None and (is_certificate or is_scan):
+    # A picture may be of anything, but a document that cannot be read may be a forgery.
+    is_picture = path.suffix.lower() in _PICTURE_SUFFIXES
+    if first.checkpoint is None and (is_certificate or is_picture):
         return [replace(first, is_excused=True)]
     return papers
 

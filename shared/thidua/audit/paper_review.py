@@ -117,7 +117,7 @@ class PaperCheck:
 
     @property
     def overtaken(self) -> list[Overtaken]:
-        """The awards on the paper that the log's end does not support."""
+        """The awards and the ranking on the paper that the log's end does not support."""
         if self.rebuilt is None:
             return []
         return list(self.rebuilt.overtaken)

@@ -237,8 +237,10 @@ def _list_attention(found: Verified) -> list[str]:
         en = "The annex has the lines that differ. The cause could be an edit, or another release's wording."
         remarks.append(both(vi, en))
     if any(check.overtaken for check in found.papers):
-        vi = "Phần V nêu từng nội dung khen thưởng trên văn bản mà sổ nay ghi khác."
-        remarks.append(both(vi, "Part V has each award on a paper that the log now has otherwise."))
+        vi = "Phần V nêu từng kết quả trên văn bản mà sổ nay ghi khác."
+        remarks.append(
+            both(vi, "Part V has each result on a paper that the log now has otherwise.")
+        )
     if count := len(reported_findings(found)):
         vi = f"Có {count} điểm cần xác minh thêm, nêu tại phần III."
         remarks.append(both(vi, f"Part III has findings to follow up ({count})."))

@@ -134,8 +134,8 @@ def _count_papers(verified: Verified) -> list[str]:
     )
     sentences = [concat(both("Về văn bản", "The papers"), ": ", join("; ", groups), ".")]
     outdated = both(
-        "Dự thảo hoặc quyết định có nội dung đã thay đổi về sau (không phải dấu hiệu giả mạo)",
-        "Drafts or decisions whose awards changed later, which is no sign of forgery",
+        "Văn bản có kết quả đã thay đổi về sau (không phải dấu hiệu giả mạo)",
+        "Papers whose results changed later, which is no sign of forgery",
     )
     sentences += _name_papers(
         outdated,

@@ -74,7 +74,7 @@ _STRICT_FAILURE = both(
     Kiểm tra một bản sao của sổ.
 
     Lấy mã nhận dạng sổ (FINGERPRINT) từ biên bản lập sổ, không lấy từ trang web. Mã thoát 0: mọi phép kiểm đã
-    chạy và đều đạt; 4: có phép kiểm không đạt; 9: có điều chưa kiểm được, hoặc có văn bản khác sổ.
+    chạy và đều đạt; 4: có phép kiểm không đạt; 9: có điều chưa kiểm được, hoặc có văn bản khác sổ hay không còn đúng.
     """,
     examples=[
         "thidua archive copy https://thidua.example.vn copy --fingerprint FINGERPRINT",
@@ -187,7 +187,7 @@ def verify_folder(
 
     Take the key fingerprint from the paper record that was made when the log was set up, not from the site.
     Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked,
-    or a paper differs from the log or contradicts its awards.
+    or a paper differs from the log or is out of date.
     """
     trust = TrustAnchor.from_options(policy, fingerprint)
     source = open_archive(str(folder), trust, read_token_file)
@@ -226,6 +226,17 @@ def verify_folder(
         raise typer.Exit(EXIT_FAILS)
     if code := verdict_exit_code(verified):
         raise typer.Exit(code)
+    if _name_outdated_papers(verified):
+        raise typer.Exit(EXIT_NOT_CHECKED)
+
+
+def _name_outdated_papers(found: Verified) -> list[str]:
+    """Return the line that names the genuine papers whose results the log has since changed, if there are any."""
+    names = [one.paper.name for one in found.papers if one.overtaken and not one.is_contradicted]
+    if not names:
+        return []
+    heading = both("CÓ VĂN BẢN KHÔNG CÒN ĐÚNG VỚI SỔ", "These papers are OUT OF DATE")
+    return [concat(heading, f": {', '.join(names)}.")]
 
 
 def _fails_on_warnings(found: Verified) -> bool:
@@ -244,7 +255,7 @@ def report(found: Verified) -> str:
 def _report_in_both_languages(found: Verified, papers: list[str]) -> str:
     checks = [*map(_format_check, found.results), *_format_details(found)]
     checks += format_coverage(found.coverage)
-    conclusion = [_format_conclusion(found)]
+    conclusion = [_format_conclusion(found), *_name_outdated_papers(found)]
     if found.losses:
         conclusion.insert(0, format_verdict(found))
     return str(
@@ -258,8 +269,11 @@ def _report_answer_first(found: Verified, papers: Sequence[str] = (), *, strict:
     unchecked = [one for one in found.results if one.verdict is Verdict.NOT_CHECKED]
     others = [one for one in found.results if one not in failed + unchecked]
     fails_on_warnings = strict and _fails_on_warnings(found)
+    answer = [_format_answer(found)]
+    if verdict_exit_code(found) == 0:
+        answer = [*_name_outdated_papers(found), *answer]
     return _join_sections(
-        [_STRICT_FAILURE if fails_on_warnings else _format_answer(found)],
+        [_STRICT_FAILURE] if fails_on_warnings else answer,
         [_format_check(one) for one in failed + unchecked],
         papers,
         _format_caveats(found),
