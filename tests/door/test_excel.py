@@ -10,18 +10,25 @@ from typing import TYPE_CHECKING, Any
 
 import openpyxl
 import pytest
+from starlette.responses import JSONResponse
 from typer.testing import CliRunner
 
 from tests.door.stack import (
     CYCLE,
+    REPORT,
     THREE,
     DoorStack,
+    payload_of,
 )
 from tests.door.workbook_user import desk_of, listening
+from tests.shared.excel.workbooks import column_of
 from thidua.cli.app import app as command
 from thidua.contracts import pledges as p
-from thidua.excel.rules import gather, read_events
+from thidua.excel.checking import check
+from thidua.excel.exporting import exported
+from thidua.excel.rules import gather, parse_events, read_events
 from thidua.excel.template import HEADING_ROW, filled
+from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -76,6 +83,25 @@ def change(path: Path, to: Path, cells: dict[str, Any]) -> None:
     book.save(to)
 
 
+def with_feed(house: DoorStack) -> Any:
+    """The door with the portal's feed, which holds every recorded event."""
+
+    async def site(scope: Any, receive: Any, send: Any) -> None:
+        if scope["path"] != "/v1/feed":
+            return await house.app(scope, receive, send)
+        entries = await house.entries()
+        events = [
+            payload_of(entry.jws.decode())
+            | {"position": entry.position, "eventhash": parse_jws(entry.jws).hash}
+            for entry in entries
+            if entry.is_recorded and entry.jws
+        ]
+        page = {"events": events, "cursor": str(entries[-1].position), "more": False}
+        return await JSONResponse(page)(scope, receive, send)
+
+    return site
+
+
 async def run(
     house: DoorStack, url: str, folder: Path, publisher: Publisher, file: Path, *more: str
 ) -> Result:
@@ -101,7 +127,7 @@ async def test_thirteen_errors_are_named_and_nothing_is_sent_then_two_hundred_ar
     desk = await desk_of(year, "SOA/excel-1")
     before = await year.log.tail()
 
-    async with listening(year.app) as url:
+    async with listening(with_feed(year)) as url:
         refused = await run(year, url, tmp_path, desk, bad, "--json")
         report = json.loads(refused.stdout)
         assert refused.exit_code == 3
@@ -127,6 +153,8 @@ async def test_thirteen_errors_are_named_and_nothing_is_sent_then_two_hundred_ar
         again = await run(year, url, tmp_path, desk, good, "--from-event", str(ROWS))
         assert again.exit_code == 0
         assert "1/1" in again.output
+        assert (await run(year, url, tmp_path, desk, good)).exit_code == 0
+        assert await year.log.tail() == before + ROWS
 
 
 async def test_a_refusal_stops_the_import_and_says_where_to_go_on(
@@ -141,8 +169,38 @@ async def test_a_refusal_stops_the_import_and_says_where_to_go_on(
     wrong = {**one, "subject": "BNV/KHOI-3/1999"}
     events.write_text(json.dumps([one, wrong, one]), encoding="utf-8")
     desk = await desk_of(year, "SOA/excel-2")
-    async with listening(year.app) as url:
+    async with listening(with_feed(year)) as url:
         done = await run(year, url, tmp_path, desk, events)
     assert done.exit_code == 8
     assert "--from-event 2" in done.output
     assert "1/3" in done.output
+
+
+@pytest.mark.parametrize(
+    ("kind", "heading", "value"),
+    [
+        ("bao-cao", "Tóm tắt", "Đã sửa"),
+        ("tu-cham", "Giải trình", "Đã sửa"),
+        ("dang-ky", "Chỉ tiêu phấn đấu", "Đã sửa"),
+    ],
+)
+async def test_the_judge_accepts_an_edited_export_as_one_correction(
+    year: DoorStack, tmp_path: Path, kind: Any, heading: str, value: str
+) -> None:
+    report = {"unit": "SOA", "kind": "half-year", "summary": "Sáu tháng"}
+    assert (await year.send("SOA", year.sign("SOA", REPORT, report))).status_code == 200
+    desk = await desk_of(year, f"SOA/{kind}")
+    recorded = [entry.jws.decode() for entry in await year.entries() if entry.is_recorded]
+    events = parse_events(json.dumps(recorded))
+    file = tmp_path / "da-nop.xlsx"
+    file.write_bytes(exported(gather(kind, events, CYCLE), events, "SOA"))
+    sheet = openpyxl.load_workbook(file).worksheets[0]
+    last = check(file.read_bytes()).drafts[-1].rows[0]
+    change(file, file, {sheet.cell(last, column_of(sheet, heading)).coordinate: value})
+    before = await year.log.tail()
+    async with listening(with_feed(year)) as url:
+        for _ in range(2):
+            done = await run(year, url, tmp_path, desk, file)
+            assert done.exit_code == 0, done.output
+    [entry] = (await year.entries())[before:]
+    assert payload_of(entry.jws.decode())["correction"]

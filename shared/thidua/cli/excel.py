@@ -22,7 +22,7 @@ from thidua.client.validation import faults_in
 from thidua.errors import RejectError
 from thidua.excel.evidence import beside
 from thidua.excel.faults import ExcelMissingError
-from thidua.excel.importing import OutboxSending, Sent, send_all
+from thidua.excel.importing import UNSENT, OutboxSending, Sent, require_one_version_each, send_all
 from thidua.excel.rules import Kind, Named, RawEvent, Rules, gather, read_events
 from thidua.given_files import read_file
 from thidua.language import both, concat
@@ -260,8 +260,8 @@ def unsigned(events: list[dict[str, Any]]) -> bytes:
     """
     Kiểm tra rồi ký và nộp; còn một lỗi thì không nộp gì.
 
-    Sự kiện đi qua hộp gửi nên mất kết nối cũng không mất gì: hãy chạy lại, các dòng như cũ cho ra các sự kiện
-    như cũ. Sau đó, lệnh tải lên các tệp minh chứng mà biểu mẫu nêu tên.
+    Dòng giống nội dung đang có hiệu lực được bỏ qua, nên chạy lại lệnh không ghi trùng; dòng đã sửa được nộp
+    thành bản đính chính. Các tệp minh chứng được tải lên trước sự kiện nêu chúng.
     """,
     examples=["thidua excel import ket-qua.xlsx"],
 )
@@ -296,8 +296,8 @@ def import_workbook(
     """
     Check, sign and send; any error stops all of it.
 
-    Events go through the outbox, so a dropped connection loses nothing: run the command again, and the same
-    rows produce the same events. It then uploads the evidence files that the form names.
+    Rows that equal what is in force are skipped, so running the command again records nothing twice. Changed rows
+    are sent as corrections. Evidence files are uploaded before the event that cites them.
     """
     settings = identity(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
@@ -401,7 +401,9 @@ def _load_events(
     file: Path, source: str, find_rules: RulesOf | None, files: dict[str, Path]
 ) -> tuple[list[RawEvent], Report | None]:
     if file.suffix.lower() in {".json", ".jsonl"}:
-        return read_events(file), None
+        events = read_events(file)
+        require_one_version_each(events)
+        return events, None
     unit = source.removeprefix("/units/") if source.startswith("/units/") else None
     report = _check_file(file, find_rules, unit, files)
     return [draft.told for draft in report.drafts], report
@@ -466,6 +468,14 @@ def _print_summary_and_exit(results: list[Sent], total: int, first: int, *, as_j
         summary = {"schema_version": 1, "recorded": recorded, "asked": total, "results": documents}
         typer.echo(json.dumps(summary, ensure_ascii=False, indent=1))
     echo(both(f"Đã ghi nhận {recorded}/{total}.", f"Recorded {recorded} of {total}."), err=True)
+    if unchanged := sum(bool(sent.document.get("already_recorded")) for sent in results):
+        echo(
+            both(
+                f"Trong đó {unchanged} đã có trong sổ, không nộp lại.",
+                f"Of these, {unchanged} were in the log already and were not sent again.",
+            ),
+            err=True,
+        )
     if last is None or last.outcome == "recorded":
         return
     fix = last.document.get("fix_vi", "Hãy chạy lại khi nối được máy chủ.")
@@ -486,5 +496,7 @@ def _print_summary_and_exit(results: list[Sent], total: int, first: int, *, as_j
             ),
             err=True,
         )
+        sys.exit(Exit.UNAVAILABLE)
+    if last.outcome == UNSENT:
         sys.exit(Exit.UNAVAILABLE)
     sys.exit(Exit.PARTLY if recorded else Exit.REFUSED)

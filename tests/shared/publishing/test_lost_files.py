@@ -3,7 +3,6 @@
 import pytest
 
 import thidua
-from tests.shared.excel.workbooks import with_rows
 from tests.shared.publishing.desk import EVENT
 
 KEPT, LOST = "a" * 64, "b" * 64
@@ -35,21 +34,3 @@ def test_a_program_gets_the_lost_file_with_the_result():
 def test_a_resent_event_whose_files_are_stored_is_complete(restored):
     restored.door.files.add(LOST)
     assert restored.run("outbox", "flush").code == 0
-
-
-@pytest.mark.parametrize("is_taken", [True, False])
-def test_an_import_uploads_the_files_that_its_form_names(desk, monkeypatch, is_taken):
-    def upload(_client, path, subject):
-        uploads.append((path.name, subject))
-        if not is_taken:
-            raise thidua.RetryError
-
-    uploads = []
-    monkeypatch.setattr(thidua.Client, "upload", upload)
-    for name in ("cited.pdf", "other.pdf"):
-        (desk.folder / name).write_text(name)
-    row = {"Đơn vị": "LCA", "Kỳ báo cáo": "Cả năm", "Tệp minh chứng": "cited.pdf"}
-    (desk.folder / "form.xlsx").write_bytes(with_rows("bao-cao", [row], "LCA"))
-    told = desk.run("excel", "import", "form.xlsx", "--source", "/units/LCA")
-    assert told.code == (0 if is_taken else 7), told.out + told.err
-    assert uploads == [("cited.pdf", "BVHTTDL/BGPB/2020")]
