@@ -16,10 +16,10 @@ from pydantic import ValidationError
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, OutboxFolder, Source, Url, identity
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
-from thidua.client.client import Client
 from thidua.client.neutral_names import with_neutral_names
 from thidua.client.validation import faults_in
 from thidua.errors import RejectError
+from thidua.excel.cited_files import CitedFiles
 from thidua.excel.evidence import beside
 from thidua.excel.faults import ExcelMissingError
 from thidua.excel.importing import UNSENT, OutboxSending, Sent, require_one_version_each, send_all
@@ -28,12 +28,10 @@ from thidua.given_files import read_file
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
-    from thidua.client.identity import Identity
     from thidua.excel.checking import Report
     from thidua.excel.workbook_rules import RulesOf
 
 MAX_FILE_BYTES = 64_000_000
-_UPLOAD_SECONDS = 30
 
 app = typer.Typer(
     help=both(
@@ -313,7 +311,10 @@ def import_workbook(
         echo(concat(f"{len(events)} ", both("sự kiện", "events")), err=True)
         return
 
+    results: list[Sent] = []
+
     def print_result(number: int, sent: Sent) -> None:
+        results.append(sent)
         if not as_json:
             rows = _format_rows(report, first - 1 + number)
             echo(f"{first + number}\t{rows}\t{sent.outcome}\t{sent.position}\t{sent.hash}")
@@ -324,27 +325,17 @@ def import_workbook(
             # A signed event is public permanently, so the user reviews it first.
             typer.confirm(localised(both("Ký và nộp?", "Sign and send?")), abort=True, err=True)
     client = settings.client()
+    cited = CitedFiles(settings, file.absolute().parent, files, _print_upload)
     with closing(client.door):
-        results = send_all(events[first - 1 :], OutboxSending(client), print_result)
-    recorded = sum(sent.outcome == "recorded" for sent in results)
-    try:
-        _print_summary_and_exit(results, len(events) - first + 1, first, as_json=as_json)
-    finally:
-        # Also after a refusal, because a run with --from-event skips the events before it.
-        _upload_cited_files(settings, files, events[first - 1 :][:recorded])
+        try:
+            send_all(events[first - 1 :], OutboxSending(client, cited.store), print_result)
+        finally:
+            # Also if a file is refused, because the events before it are in the log.
+            _print_summary_and_exit(results, len(events) - first + 1, first, as_json=as_json)
 
 
-def _upload_cited_files(settings: Identity, files: dict[str, Path], events: list[RawEvent]) -> None:
-    """Upload those *files* whose hashes *events* contain. Raise the errors of ``Client.upload``."""
-    cited = dict.fromkeys(
-        (path, event.subject)
-        for event in events
-        for sha256, path in files.items()
-        if sha256 in json.dumps(event.data)
-    )
-    for path, subject in cited:
-        echo(concat(both("Đang tải lên", "uploading"), f": {path.name}"), err=True)
-        Client(settings, timeout=_UPLOAD_SECONDS).upload(path, subject)
+def _print_upload(path: Path) -> None:
+    echo(concat(both("Đang tải lên", "uploading"), f": {path.name}"), err=True)
 
 
 @app.command("export")

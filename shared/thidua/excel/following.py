@@ -62,6 +62,6 @@ class FollowedYear:
         unseen = [event for event in page["events"] if event["position"] > self._position]
         for event in parse_events(json.dumps(unseen), _FEED):
             self._year.apply(event)
-        before, self._cursor = self._cursor, page["cursor"]
+        before, self._cursor = self._cursor, str(page["cursor"])
         self._position = max(self._position, position_of(self._cursor))
         return self._cursor != before

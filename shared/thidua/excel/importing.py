@@ -78,6 +78,8 @@ class OutboxSending:
     """
 
     client: PublisherClient
+    store_files: Callable[[str, EventData, EventData | None], None] = lambda *_: None
+    """A function that gets an event's subject, data and recorded version before it is queued, because an outbox holds no files."""
     _years: dict[str, FollowedYear] = field(default_factory=dict, init=False, repr=False)
 
     def send(self, told: RawEvent) -> Sent:
@@ -97,8 +99,10 @@ class OutboxSending:
         year = followed.current()
         versions = year.versions(data)
         if same := next((one for one in versions if self._says(one, data, event)), None):
+            self.store_files(event.subject, data, same.data)
             receipt = self.client.fetch_receipt(same.hash) or {}
             return Sent("recorded", same.hash, {**receipt, "already_recorded": True})
+        self.store_files(event.subject, data, versions[-1].data if versions else None)
         reason = CORRECTION_REASON if _is_correction(year, form, data) else None
         # The outbox would take it for a repeat, although the log has refused, replaced or withdrawn that since.
         item = self.client.publish(

@@ -49,6 +49,8 @@ class Site(FakeSite):
             return httpx.Response(503, json=problem(Code.BUSY, {"seconds": 1}))
         if request.method == "PATCH":
             self.files.add(heard(request.headers["authorization"], UploadStatement)[0].hash)
+        if path == "/v1/evidence":
+            return httpx.Response(200, json={"max_file": 1000})
         if re.fullmatch(r"/v1/evidence/\w{64}", path):
             return httpx.Response(200 if path[-64:] in self.files else 404)
         return super().handle_request(request)
@@ -270,3 +272,41 @@ def test_two_versions_of_an_item_in_one_file_are_refused(site):
     events = [check(form("bao-cao", report(text))).events()[0] for text in "AB"]
     assert site.run_import(json.dumps(events).encode(), name="events.json").code == 3
     assert site.recorded == []
+
+
+def test_an_event_that_waits_for_a_flush_has_its_files_stored(site):
+    site.down = {"/v1/events"}
+    assert site.run_import(citing_form(site)).code == 7
+    site.down = set()
+    assert site.desk.run("outbox", "flush").code == 0
+    assert (len(site.recorded), site.files) == (1, {PDF_HASH})
+
+
+def test_an_event_whose_file_is_refused_is_not_queued(site, publisher):
+    book = citing_form(site)
+    (site.desk.folder / "cited.pdf").write_text("not a PDF")
+    assert site.run_import(book).code == 3
+    assert publisher.outbox.items == []
+
+
+@pytest.mark.parametrize("kind", ["bao-cao", "tu-cham"])
+def test_checked_events_are_recorded_only_with_their_files(site, kind):
+    folder, book = site.desk.folder, citing_form(site)
+    if kind == "tu-cham":
+        book = score_sheet({0: {"Minh chứng": "cited.pdf"}})
+    (folder / "form.xlsx").write_bytes(book)
+    assert site.desk.run("excel", "check", "form.xlsx", "--events", "events.json").code == 0
+    (folder / "cited.pdf").unlink()
+    refused = site.desk.run("excel", "import", "events.json")
+    assert (refused.code, site.recorded) == (3, [])
+    assert PDF_HASH in refused.err
+    (folder / "renamed.pdf").write_bytes(PDF)
+    assert site.desk.run("excel", "import", "events.json").code == 0
+    assert (len(site.recorded), site.files) == (1, {PDF_HASH})
+
+
+def test_a_repeat_uploads_the_file_that_an_earlier_import_left_out(site):
+    site.imports(citing_form(site))
+    site.files.clear()
+    site._store._received.clear()
+    assert (site.imports(citing_form(site)), site.files) == ([], {PDF_HASH})
