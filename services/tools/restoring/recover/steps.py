@@ -100,7 +100,7 @@ class Recovery:
         with site.locked():
             if not read_files(site).has_same_files(found):
                 raise MachineChangedError
-            backup = self.plan.choice and self.plan.choice.folder
+            backup = self.plan.choice.folder if self.plan.choice else None
             was_closed = is_known_to_be_closed(backup, site.stores.home, self.keys.home)
             outcome = found.mark or Outcome(
                 since="?",
