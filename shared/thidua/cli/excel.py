@@ -489,5 +489,12 @@ def _print_summary_and_exit(results: list[Sent], total: int, first: int, *, as_j
         )
         sys.exit(Exit.UNAVAILABLE)
     if last.outcome == UNSENT:
+        echo(
+            both(
+                "Sự kiện này KHÔNG nằm trong hộp gửi, nên outbox flush không gửi nó; hãy chạy lại lệnh.",
+                "It is NOT in the outbox, so a flush will not send it: run the import again.",
+            ),
+            err=True,
+        )
         sys.exit(Exit.UNAVAILABLE)
     sys.exit(Exit.PARTLY if recorded else Exit.REFUSED)

@@ -185,6 +185,12 @@ class Outbox:
             ).fetchone()
         return None if row is None else Version(*row)
 
+    def latest_about(self, event: Outgoing) -> Item | None:
+        """Return the latest event that states, changes or withdraws the same item as *event*, if there is one."""
+        with self._store.reading() as connection:
+            number = latest_about_item(connection, event)
+            return None if number is None else _load_item(connection, number)
+
     def has_signed(self, kid: str, service: str) -> bool:
         """Return whether any event was ever signed with this key for this service."""
         with self._store.reading() as connection:

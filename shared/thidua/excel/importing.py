@@ -102,6 +102,8 @@ class OutboxSending:
             self.store_files(event.subject, data, same.data)
             receipt = self.client.fetch_receipt(same.hash) or {}
             return Sent("recorded", same.hash, {**receipt, "already_recorded": True})
+        if versions and (earlier := self._find_overtaken_import(event)):
+            return Sent("recorded", earlier.hash, {**earlier.document, "already_recorded": True})
         self.store_files(event.subject, data, versions[-1].data if versions else None)
         reason = CORRECTION_REASON if _is_correction(year, form, data) else None
         # The outbox would take it for a repeat, although the log has refused, replaced or withdrawn that since.
@@ -135,6 +137,14 @@ class OutboxSending:
         if waiting:
             raise _OutboxWaitsError
         return None
+
+    def _find_overtaken_import(self, event: Outgoing) -> Sent | None:
+        """Return the outcome of these rows if they are unchanged since their last import, so that a repeat undoes nobody's later edit."""
+        latest = self.client.outbox.latest_about(event)
+        if latest is None or not latest.says(event.type, event.subject, event.data):
+            return None
+        sent = _outcome_of(latest)
+        return sent if sent.outcome == "recorded" else None
 
     def _says(self, submission: Submission, data: EventData, event: Outgoing) -> bool:
         if with_neutral_names(submission.data.model_dump()) == with_neutral_names(

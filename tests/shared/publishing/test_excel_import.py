@@ -213,6 +213,13 @@ def test_returning_to_earlier_scores_puts_them_in_force(site):
     assert sent[2][0].data == sent[0][0].data
 
 
+def test_repeating_an_import_does_not_undo_a_later_edit_at_the_desk(site):
+    site.imports(form("bao-cao", report()))
+    site.at_desk(report("B"), correction=REASON)
+    assert site.imports(form("bao-cao", report())) == []
+    assert corrections(site.imports(form("bao-cao", report("C")))) == [True]
+
+
 def test_withdrawn_scores_can_be_imported_again(site):
     site.imports(score_sheet())
     item = {"unit": "LCA"}
