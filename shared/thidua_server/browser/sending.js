@@ -104,6 +104,9 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
  * Each item is `{ event, called, receipt }` if recorded, `{ event, called, problem }` if refused, or `{ …, waiting: true
  * }` if the outcome is unknown or the event needs a new signature. If the unlocked key is passed as `signer`, such events
  * are signed again.
+ *
+ * An event that a restore has lost and that could not be resent `isLost`. It is reported until `dismissLost` is called,
+ * because it once counted, and nothing else says that it must be entered again.
  */
 export async function settlePending({ door, origin }, signer = null) {
   const results = [];
@@ -124,7 +127,9 @@ export async function settlePending({ door, origin }, signer = null) {
   }
   for (const one of await everything("outbox")) {
     if (one.origin !== origin || one.state === "waiting") continue;
-    if (!one.told) {
+    if (!one.told && one.wasLost && one.state === "refused") {
+      results.push({ ...eventAndLabel(one), problem: one.answer, isLost: true });
+    } else if (!one.told) {
       const outcome = one.state === "recorded" ? { receipt: one.answer } : { problem: one.answer };
       results.push({ ...eventAndLabel(one), ...outcome });
       await keep("outbox", { ...one, told: true });
@@ -180,6 +185,12 @@ export async function requeueLostEvents({ door, origin }) {
     const outcome = item.recordedToken ? { state: "waiting", token: item.recordedToken } : { state: "refused", answer: LOST };
     await keep("outbox", { ...item, ...outcome, wasLost: true, told: false });
   }
+}
+
+/** Stop reporting the lost event with the id `eventId`. */
+export async function dismissLost(origin, eventId) {
+  const item = await kept("outbox", outboxId(origin, eventId));
+  if (item !== undefined) await keep("outbox", { ...item, told: true });
 }
 
 /** Store an event that was recorded without `signAndSend`, so that it can be resent after a restore. */

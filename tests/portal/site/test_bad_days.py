@@ -126,6 +126,28 @@ def test_what_was_signed_before_the_lid_closed_is_told_by_its_name_on_the_next_d
     assert tasks.count() < before
 
 
+KEEP_LOST_EVENT = """
+async () => {
+  const { keep } = await import(document.querySelector("script[src*='desk.js']").src.replace("desk.js", "store.js"));
+  const { origin } = document.getElementById("pending").dataset;
+  const event = { id: "lost", type: "thidua.ballots.award-decided.v2", time: "2020-12-01T02:00:00Z" };
+  const answer = { title_vi: "Quyết định chưa có căn cứ" };
+  const outcome = { state: "refused", answer, wasLost: true, told: false, at: Date.now() };
+  await keep("outbox", { id: `${origin} lost`, origin, event, called: "Tặng thưởng", ...outcome });
+}
+"""
+
+
+def test_what_a_restore_lost_stays_on_the_desk_until_it_is_dismissed(page, desk):
+    page.goto(desk.url("/ban-lam-viec/LSN"))
+    page.evaluate(KEEP_LOST_EVENT)
+    for _ in range(2):
+        page.reload()
+        expect(page.locator("#pending")).to_contain_text("cần nhập lại: Tặng thưởng")
+    page.get_by_role("button", name="Đã xử lý").click()
+    expect(page.locator("#pending")).to_be_empty()
+
+
 def test_a_form_in_two_tabs_is_one_event(page: Page, desk: OpenDesk) -> None:
     page.goto(desk.url("/ban-lam-viec/SLA"))
     fills_in(page)

@@ -152,6 +152,10 @@ def test_what_a_restore_lost_is_resent_unchanged_unless_the_key_was_used_since(
     assert script(page, look, origin=ORIGIN) == [["c", "LOST_IN_RESTORE"]]
     assert ids(door) == ["a", "b", "d"]
 
+    assert script(page, look, origin=ORIGIN) == [["c", "LOST_IN_RESTORE"]]
+    script(page, 'await sending.dismissLost(origin, "c");', origin=ORIGIN)
+    assert script(page, look, origin=ORIGIN) == []
+
 
 def test_a_machine_whose_clock_is_wrong_signs_with_the_doors_time(page: Page, door: Door) -> None:
     page.evaluate("const now = Date.now; Date.now = () => now() - 3 * 86_400_000; 0")

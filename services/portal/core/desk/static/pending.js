@@ -4,10 +4,10 @@ import { dropSigned } from "./drafts.js";
 import { entryLink } from "./entries.js";
 import { maySign, openStoredKey } from "./keys.js";
 import { linkRefusal, momentOf, sentences } from "./problems.js";
-import { watchPending } from "./sending.js";
+import { dismissLost, watchPending } from "./sending.js";
 
 const shown = document.getElementById("pending");
-const { origin, root, signed, entry, outdated } = shown.dataset;
+const { origin, root, signed, entry, outdated, lost, dismiss } = shown.dataset;
 
 /** Describe an event's outcome, with a link to its entry once it is recorded. */
 function told({ event, called, receipt, problem, waiting }) {
@@ -17,6 +17,17 @@ function told({ event, called, receipt, problem, waiting }) {
   line.append(what, receipt ? entryLink(entry, receipt.position) : sentences({ problem }));
   linkRefusal(line, { problem });
   return line;
+}
+
+/** Add to the `line` of a lost event the request to enter it again, and the button that calls `onDismissed`. */
+function markAsLost(line, event, onDismissed) {
+  const button = Object.assign(document.createElement("button"), { type: "button", textContent: dismiss });
+  button.addEventListener("click", async () => {
+    await dismissLost(origin, event.id);
+    onDismissed();
+  });
+  line.prepend(Object.assign(document.createElement("strong"), { textContent: lost }), " ");
+  line.append(" ", button);
 }
 
 function reloadLink() {
@@ -29,13 +40,26 @@ function reloadLink() {
 export function tellPending(isToldHere = () => false) {
   if (!maySign()) return null;
   const lines = new Map();
-  return watchPending({ door: "", origin }, () => openStoredKey(root), (results) => {
+  const listedAsLost = new Set();
+  const show = () => shown.replaceChildren(...lines.values());
+  return watchPending({ door: "", origin }, () => openStoredKey(root), (all) => {
+    // Only the desk lists the lost events. Each is drawn once, so that a screen reader does not repeat it.
+    const results = all.filter((one) => !one.isLost || (lost && !listedAsLost.has(one.event.id)));
+    if (results.length === 0) return;
     for (const one of results) {
       if (one.receipt) dropSigned(one.event.id);
-      if (!isToldHere(one)) lines.set(one.event.id, told(one));
+      if (isToldHere(one)) continue;
+      const line = told(one);
+      lines.set(one.event.id, line);
+      if (!one.isLost) continue;
+      listedAsLost.add(one.event.id);
+      markAsLost(line, one.event, () => {
+        lines.delete(one.event.id);
+        show();
+      });
     }
     // The desk's tasks were listed before these events were recorded.
     if (outdated && results.some(({ receipt }) => receipt)) lines.set("reload", reloadLink());
-    shown.replaceChildren(...lines.values());
+    show();
   });
 }
