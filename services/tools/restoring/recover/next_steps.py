@@ -139,6 +139,10 @@ def _before_opening(
     yield _describe_opening(site, settings)
     yield _describe_lost_keys(outcome)
     yield both(
+        "Những gì ký bằng khóa vừa thu hồi lại cũng không gửi lại được (KEY_EXPIRED); đơn vị nhập lại bằng khóa khác.",
+        "Nor can what a key signed be resent once it is revoked again (KEY_EXPIRED); its office enters that anew with another key.",
+    )
+    yield both(
         "Đề nghị gửi lại theo thứ tự: cơ quan chủ trì, Cụm trưởng, các đơn vị. Cán bộ mở Bàn làm việc bằng trình duyệt đã ký; phần mềm chạy thidua outbox flush.",
         "Have the lost events resent: the authority's, the chairs', then the units'. Staff open the desk in the browser that signed; programs run thidua outbox flush.",
     )
