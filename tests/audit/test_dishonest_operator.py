@@ -369,6 +369,8 @@ def test_a_publisher_cannot_frame_an_honest_operator(year, tmp_path):
 
     assert outcome(report) == "warning"
     assert {caveat.kind for caveat in caveats(report)} == {"event-not-logged", "schema-refusal"}
+    [unlogged] = (one for one in caveats(report) if one.kind == "event-not-logged")
+    assert unlogged.en.partition(": ")[0] == unlogged.vi.partition(": ")[0]
     assert outcome(operator.audit(archive, [sent_too_early, forged])) == "not checked"
 
 

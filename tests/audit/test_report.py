@@ -110,6 +110,7 @@ def test_a_second_audit_reports_a_site_that_does_not_continue_the_kept_copy(copy
     assert (passed.exit_code, failed.exit_code) == (0, 4)
     assert "không ghi thay đổi nào sau hội nghị" in parts(passed)["VII"]
     assert "KHÔNG ĐÚNG" in parts(failed)["I"]
+    assert "kiểm tra vào một thư mục mới" in failed.conclusion
 
 
 def test_a_log_with_other_keys_gets_a_report_of_its_failure(sealed_year, tmp_path):

@@ -75,6 +75,15 @@ _ACCEPT: Final = {"accept": "*/*, application/problem+json"}
 _NOTE_PATH: Final = re.compile(rf"(?:{KEPT}|{PRINTS})/([0-9]{{12}})(?:{re.escape(PACK)})?")
 
 
+class CopyNotContinuedError(ArchiveFaultError):
+    """The site's log does not continue the copy that was made of it earlier."""
+
+    remedy = both(
+        "Sổ trên trang không nối tiếp bản sao đã lưu: sổ đã bị viết lại, hoặc đã được khôi phục từ bản sao lưu. Hãy giữ thư mục này làm bằng chứng, rồi kiểm tra vào một thư mục mới; lần kiểm tra đó nêu từng lần khôi phục đã ghi trong sổ.",
+        "The site's log does not continue your earlier copy: it was rewritten, or restored from a backup. Keep this folder as evidence, and audit into a new one, which names each recorded restore.",
+    )
+
+
 class ArchiveAwayError(RetryError):
     """The archive's server did not return a requested file, or something else answered in its place."""
 
@@ -181,7 +190,7 @@ class RemoteArchive:
                     error.remedy = both(*NEWER_KEY)
             raise
         if newest.size < local_size:
-            raise ArchiveFaultError(
+            raise CopyNotContinuedError(
                 CHECKPOINT,
                 english(f"at least {local_size} entries", vi_alone=f"ít nhất {local_size} mục"),
                 f"{newest.size}",
@@ -200,7 +209,8 @@ class RemoteArchive:
         # Stored entries may be the wrong ones, so a download that fails this check does not resume.
         (folder / PROGRESS).unlink(missing_ok=True)
         if writer.root() != newest.root:
-            raise ArchiveFaultError(
+            fault = CopyNotContinuedError if local_size else ArchiveFaultError
+            raise fault(
                 CHECKPOINT,
                 english("the root of the entries", vi_alone="gốc của các mục"),
                 english("another history", vi_alone="lịch sử khác"),

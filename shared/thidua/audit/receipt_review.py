@@ -510,7 +510,10 @@ class ReceiptReview:
                 f"; {cause.vi} có thể là nguyên nhân", f"; {cause.en} could have caused this"
             )
         summary = ""
-        if severity is not Severity.WARNING:
+        if severity is Severity.WARNING:
+            # Without a summary, nothing else tells an English reader which event is meant.
+            en = f"{label}: {en}"
+        else:
             summary = concat(self._summarise(kind, name, received_ms), both(*why), ".")
         vi, en = f"{label}: {vi}{why.vi}", en + why.en
         caveat = Caveat(kind, "V18", position, vi, en, affects, severity, summary=summary)

@@ -9,6 +9,7 @@ from itertools import count
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua.audit.download import CopyNotContinuedError
 from thidua.audit.installed import task_with_installed_rules
 from thidua.audit.paper_files import is_paper_file, parse_codes, read_evidence_file, read_papers
 from thidua.audit.printable_report import REBUILT_FOLDER, Scope, render_report
@@ -101,6 +102,8 @@ def audit_log(
                 verified = verify(task, progress)
     except ArchiveFaultError as error:
         failure = concat(both("KHÔNG ĐÚNG", "Failed"), ": ", message_of(error), ".")
+        if isinstance(error, CopyNotContinuedError):
+            failure = concat(failure, " ", error.remedy)
         path = _save_report(folder, scope, render_report(scope, failure, chosen))
         return AuditReport(EXIT_FAILS, in_language(failure, chosen), path, None)
     _save_rebuilt_papers(folder, verified)
