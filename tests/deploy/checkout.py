@@ -92,6 +92,12 @@ class Checkout:
         else:
             raise StackError(f"{text} was not refused")
 
+    def make_public_again(self, steps_left: str) -> None:
+        """Require that a recovery has left the log to its members, and run the command that it printed to open it."""
+        require(not get(f"{self.stack.pages_url}/v1/entries/1").is_success, "the log is public")
+        [command] = (line for line in steps_left.splitlines() if "make down && make up" in line)
+        self.run(command)
+
     def root_key(self) -> SigningKey:
         """Return the authority's root key."""
         pem = self.run("sudo cat deploy/secrets/founding/keys/root.pem")

@@ -64,6 +64,7 @@ def prove_not_root(stack: Stack, steps: Steps) -> None:
         left = new.run("docker volume ls && docker ps --all && ls -A deploy")
         require(stack.project not in left and ".env\n" not in left, left)
         steps_left = new.run(f"{command} <<< '{PASSPHRASE}\ny'")
+        new.make_public_again(steps_left)
         require(new.entries()[:-1] == entries, "the restored log differs")
         _check_closed(new, steps_left)
         require("root.pem" not in new.run("sudo find deploy/secrets/"), "the root key is left")
