@@ -239,3 +239,23 @@ def test_a_pipes_cursor_passes_a_page_only_once_the_reader_has_taken_a_later_one
         assert saved_after("4", b"b", is_read=False) == "1"
         assert saved_after("5", b"c") == "2"
         assert saved_after("6", b"d") == "5"
+
+
+@pytest.mark.usefixtures("feed")
+def test_a_pipes_reader_learns_of_a_restore_of_the_lines_that_are_repeated(
+    fake, tmp_path, monkeypatch
+):
+    file = tmp_path / "cursor.txt"
+    monkeypatch.setattr(Feed, "close", lambda _: None)
+    monkeypatch.setattr(pipe_module, "_output_pipe", lambda: 1)
+    monkeypatch.setattr(pipe_module, "await_reader", lambda _: True)
+    fake.deliver(REPORT, "BO/K1/2026")
+    first, repeated = follow(file), follow(file)
+    assert (len(first.stdout.splitlines()), repeated.stdout) == (2, first.stdout)
+
+    fake.restore(1)
+    fake.deliver(REPORT, "BO/K1/2026")
+
+    assert [(done.exit_code, done.stdout) for done in (follow(file), follow(file))] == [(1, "")] * 2
+    file.write_text("0")
+    assert len(follow(file).stdout.splitlines()) == 3

@@ -12,6 +12,7 @@ from thidua.cli.answers import Exit, fail, identity, note
 from thidua.cli.help import command_help
 from thidua.cli.pipe import DeliveredCursor, abandon_output, write_lines
 from thidua.client.cursor_file import CursorFile
+from thidua.client.cursor_trail import position_of
 from thidua.client.feed import Feed, FeedFilter, NoFeedVerdictError
 from thidua.errors import ThiduaError
 from thidua.language import both
@@ -121,15 +122,22 @@ def follow_events(
                 after = saved.read(after)
                 stack.enter_context(saved.claimed(note))
             feed = stack.enter_context(Feed(settings.url, proof=settings.proof()))
+            unchecked = None if saved is None else saved.printed
             delivered = DeliveredCursor(after)
             for page in feed.pages(after, wanted=wanted, wait=not once, on_retry=note):
+                if unchecked is not None:
+                    # The reader skips the positions that it has, so it must learn if a restore has reused them.
+                    feed.page(unchecked, limit=1)
+                    unchecked = None
                 write_lines(event.to_json().encode() for event in page.events)
                 if saved is None:
                     continue
                 # Saved after printing, so that an interrupted run repeats events instead of losing them.
                 delivered.note_page(page.cursor, is_empty=not page.events)
-                if delivered.cursor != after:
-                    saved.write(after := delivered.cursor)
+                printed = _latest_printed(delivered.cursor, page.cursor, saved.printed)
+                if (delivered.cursor, printed) != (after, saved.printed):
+                    after = delivered.cursor
+                    saved.write(after, printed)
     except BrokenPipeError:
         raise typer.Exit(abandon_output()) from None
     except NoFeedVerdictError as error:
@@ -137,3 +145,9 @@ def follow_events(
         raise typer.Exit(Exit.UNAVAILABLE) from None
     except ThiduaError as error:
         raise typer.Exit(fail(error)) from None
+
+
+def _latest_printed(delivered: str, page_end: str, earlier: str | None) -> str | None:
+    """Return the furthest cursor that any run has printed, or ``None`` if that counts as *delivered*."""
+    furthest = max(page_end, earlier or page_end, key=position_of)
+    return None if furthest == delivered else furthest

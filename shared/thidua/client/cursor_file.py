@@ -32,11 +32,16 @@ class CursorFileError(RejectError):
 
 
 class CursorFile:
-    """A file that holds one cursor. If *path* is a link, its target is used, so that the link stays."""
+    """
+    A file that holds a cursor. If *path* is a link, its target is used, so that the link stays.
+
+    A second line, ``printed``, is the later cursor up to which the consumer may have had events.
+    """
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self._target = Path(os.path.realpath(path))
+        self.printed: str | None = None
 
     def read(self, default: str) -> str:
         """Return the cursor, or *default* if the file is missing. Raise :class:`CursorFileError`."""
@@ -46,7 +51,8 @@ class CursorFile:
             return default
         except OSError as error:
             raise CursorFileError(self.path, os_reason(error)) from None
-        cursor = as_utf8(content).decode(errors="replace").strip()
+        cursor, _, printed = as_utf8(content).decode(errors="replace").strip().partition("\n")
+        self.printed = printed.strip() or None
         # Starting from the default could repeat or skip every event since the last run.
         if not cursor:
             empty = both(
@@ -54,10 +60,12 @@ class CursorFile:
                 "the cursor file is empty; write a cursor into it, or delete it",
             )
             raise CursorFileError(self.path, empty)
-        return cursor
+        return cursor.strip()
 
-    def write(self, cursor: str) -> None:
-        write_whole(self._target, cursor.encode())
+    def write(self, cursor: str, printed: str | None = None) -> None:
+        text = cursor if printed is None else f"{cursor}\n{printed}"
+        write_whole(self._target, text.encode())
+        self.printed = printed
 
     @contextmanager
     def claimed(self, warn: Callable[[str], object]) -> Iterator[None]:
