@@ -20,6 +20,10 @@ const RETENTION_MS = 90 * 24 * 3600 * 1000;
 /** Refusal codes meaning that another tab or machine used the key's next sequence number, so the event was not logged. */
 const CHAIN_CONFLICT_CODES = ["CHAIN_FORK", "CHAIN_EXPECTED"];
 
+/** The event types after which other offices' lost events would be refused. */
+const CLOSING_TYPE = /-(closed|concluded)\.v\d+$/;
+const WITHHOLDING = "text-withheld";
+
 const UNSIGNED = {
   code: "DOOR_AWAY",
   title_vi: "Chưa gửi được: cổng tiếp nhận chưa trả lời",
@@ -56,6 +60,17 @@ const LOST = {
   detail_en: "It cannot be resent as it was signed.",
   fix_en: "Check the desk: unless somebody has submitted it again, enter and sign it again.",
 };
+const ENDS_A_STEP = {
+  code: "RESEND_ON_REQUEST",
+  title_vi: "Việc này kết thúc một bước của năm, nên không tự gửi lại",
+  fix_vi: "Chỉ gửi lại khi các đơn vị đã gửi lại xong phần thuộc bước đó.",
+  title_en: "This ends a step of the year, so it is not resent automatically",
+  fix_en: "Resend it only once the units have resent what belongs to that step.",
+};
+const AWAITS_OTHERS = {
+  fix_vi: "Có thể một việc có trước chưa được gửi lại. Trang sẽ tự gửi khi sổ nhận được; gửi ngay thì bị từ chối.",
+  fix_en: "An earlier event may not be back yet. This page resends it once the log would accept it; sent now, it is refused.",
+};
 const CHANGED = {
   code: "SIGNED_BEFORE",
   title_vi: "Sổ đã ghi bản ký trước khi sửa",
@@ -81,9 +96,12 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
   return withKeyLock(signer.kid, async () => {
     if (hasSession()) await renewSession(origin, signer);
     await requeueLostEvents({ door, origin });
+    let isHeld = false;
     for (const waiting of await pendingEvents(origin)) {
       const ofThisChain = waiting.kid === signer.kid && waiting.service === service;
-      if (ofThisChain && waiting.event.id !== event.id) await settle({ ...waiting, door }, signer);
+      if (!ofThisChain || waiting.event.id === event.id) continue;
+      isHeld ||= awaitsRequest(waiting);
+      if (!(isHeld && waiting.wasLost)) await settle({ ...waiting, door }, signer);
     }
     const before = await kept("outbox", outboxId(origin, event.id));
     const same = before !== undefined && contentOf(before.event) === contentOf(event);
@@ -107,14 +125,23 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
  *
  * An event that a restore has lost and that could not be resent `isLost`. It is reported until `dismissLost` is called,
  * because it once counted, and nothing else says that it must be entered again.
+ *
+ * A lost event `isHeld` until `resendLost` is called if it closes something, or, with `isPatient`, while the log would refuse it.
  */
-export async function settlePending({ door, origin }, signer = null) {
+export async function settlePending({ door, origin }, signer = null, { isPatient = false } = {}) {
   const results = [];
   for (const kid of new Set((await pendingEvents(origin)).map((item) => item.kid))) {
     await withKeyLock(kid, async () => {
+      const heldServices = new Set();
       for (const waiting of await pendingEvents(origin)) {
-        if (waiting.kid !== kid) continue;
+        if (waiting.kid !== kid || (waiting.wasLost && heldServices.has(waiting.service))) continue;
         try {
+          const reason = await reasonToHold({ ...waiting, door }, isPatient);
+          if (reason !== null) {
+            heldServices.add(waiting.service);
+            results.push({ ...eventAndLabel(waiting), problem: reason, waiting: true, isHeld: true });
+            continue;
+          }
           const { state } = await settle({ ...waiting, door }, signer?.kid === kid ? signer : null);
           if (state === "waiting") results.push({ ...eventAndLabel(waiting), problem: NEEDS_KEY, waiting: true });
         } catch (error) {
@@ -153,7 +180,8 @@ export function watchPending(place, open, told) {
     try {
       // Request the key only if an event needs a new signature, because that resets the key's idle timer.
       const waiting = await pendingEvents(place.origin);
-      const results = await settlePending(place, waiting.some(({ token }) => token === null) ? await open() : null);
+      const signer = waiting.some(({ token }) => token === null) ? await open() : null;
+      const results = await settlePending(place, signer, { isPatient: true });
       if (results.length > 0) told(results);
     } finally {
       busy = false;
@@ -183,15 +211,15 @@ export async function requeueLostEvents({ door, origin }) {
   }
   for (const item of lost) {
     const outcome = item.recordedToken ? { state: "waiting", token: item.recordedToken } : { state: "refused", answer: LOST };
-    await keep("outbox", { ...item, ...outcome, wasLost: true, told: false });
+    await keep("outbox", { ...item, ...outcome, wasLost: true, isRequested: false, told: false });
   }
 }
 
 /** Stop reporting the lost event with the id `eventId`. */
-export async function dismissLost(origin, eventId) {
-  const item = await kept("outbox", outboxId(origin, eventId));
-  if (item !== undefined) await keep("outbox", { ...item, told: true });
-}
+export const dismissLost = (origin, eventId) => update(outboxId(origin, eventId), { told: true });
+
+/** Have the next attempt send the held event with the id `eventId`. */
+export const resendLost = (origin, eventId) => update(outboxId(origin, eventId), { isRequested: true });
 
 /** Store an event that was recorded without `signAndSend`, so that it can be resent after a restore. */
 export function keepRecorded(origin, kid, { event, token, hash }, receipt, called = null) {
@@ -218,6 +246,38 @@ async function pendingEvents(origin) {
   return all.filter((one) => one.origin === origin && one.state === "waiting").sort(byAge);
 }
 
+async function update(id, changes) {
+  const item = await kept("outbox", id);
+  if (item !== undefined) await keep("outbox", { ...item, ...changes });
+}
+
+function awaitsRequest({ wasLost, isRequested, event }) {
+  return Boolean(wasLost) && !isRequested && CLOSING_TYPE.test(event.type);
+}
+
+/** Return the problem for which a lost event is not resent yet, or null. A refusal would be final. */
+async function reasonToHold(item, isPatient) {
+  if (awaitsRequest(item)) return ENDS_A_STEP;
+  if (!isPatient || !item.wasLost || item.isRequested) return null;
+  const refusal = await refusalOf(item);
+  return refusal === null || refusal.code === "POSITION_LOST" ? null : { ...refusal, ...AWAITS_OTHERS };
+}
+
+/** Return the refusal that the rules would now give a signed event, or null. Nothing is recorded. */
+async function refusalOf({ door, token }) {
+  const options = { method: "POST", headers: { "content-type": "application/jose" }, body: token };
+  const [, document] = await requestJson(door, "/v1/events?dry_run=true", UNKNOWN, options);
+  return document.outcome === "refused" ? document : null;
+}
+
+/** Return whether a lost event withholds or shows the text at a position where the log no longer has the same entry. */
+async function namesAnotherEntry({ door, event: { type, data }, answer }) {
+  if (type.split(".")[2] !== WITHHOLDING && data.event !== WITHHOLDING) return false;
+  const [status, entry] = await requestJson(door, `/v1/entries/${(data.item ?? data).position}`, UNKNOWN);
+  if (status !== 200 && status !== 404) throw new Unanswered(UNKNOWN);
+  return status === 404 || !(entry.rx <= answer.rx);
+}
+
 function refuse(problem) {
   throw new Refused(problem);
 }
@@ -234,6 +294,8 @@ async function told(settled) {
  */
 async function settle(given, signer) {
   let item = given;
+  // Not every log refuses it. If this one does, it is sent, so that the key's later events can follow it in the chain.
+  if (item.wasLost && (await namesAnotherEntry(item)) && (await refusalOf(item)) === null) return storeOutcome(item, "refused", LOST);
   for (let turn = 0; turn < MAX_ATTEMPTS; turn += 1) {
     const resumed = item.token !== null;
     if (!resumed && signer === null) return item;

@@ -1,4 +1,4 @@
-"""On a real members-only server, a restore loses a report's file, and its unit uploads it again in a browser."""
+"""On a real members-only server, a restore loses a report or its file, and the unit brings it back in a browser."""
 
 import shutil
 from contextlib import closing
@@ -118,4 +118,52 @@ def test_a_file_that_a_restore_lost_is_named_until_its_unit_uploads_it_again(
         assert copy.read_bytes() == file.read_bytes()
     # Chromium logs the sign-in page that the first visit gets.
     assert all("401" in error for error in errors), errors
+    errors.clear()
+
+
+SIGN_REPORT = """
+async ([origin, root, subject]) => {
+  const base = document.querySelector("script[src*='desk.js']").src;
+  const { signAndSend } = await import(base.replace("desk.js", "sending.js"));
+  const { openStoredKey } = await import(base.replace("desk.js", "keys.js"));
+  const event = { id: "report", type: "thidua.units.report-submitted.v3", subject, data: { unit: "LCA", kind: "yearly" } };
+  await signAndSend({ door: "", origin, event }, await openStoredKey(root));
+}
+"""
+
+
+def test_the_desk_resends_a_lost_report_only_once_its_year_is_back(tmp_path, page, errors):
+    with Served(tmp_path) as served, Served(tmp_path, "restored") as restored:
+        served.start(*IDENTITY, "--access", "members")
+        _, unit = open_year(served)
+        cycle = f"{AUTHORITY}/TB/{LAST_YEAR - 1}"
+        root = root_publisher(served).key.verifying_key.spki
+        succeeded(
+            served.admin("backup", tmp_path / "backup", "--plain-keys", "--keys", tmp_path / "keys")
+        )
+        record(served.url, root_publisher(served), "cycle-opened.v1", {}, cycle)
+        desk = f"{served.url}/ban-lam-viec/LCA"
+        page.goto(desk)
+        open_key(page, root, unit.key, KID, unit.source)
+        page.reload()
+        expect(page.locator("#pending")).to_be_attached()
+        page.evaluate(SIGN_REPORT, [ORIGIN, root, cycle])
+        page.goto("about:blank")
+        served.kill_all()
+
+        shutil.copytree(tmp_path / "keys", restored.data / "secrets")
+        succeeded(restored.admin("restore", tmp_path / "backup", "--reason", "Máy chủ hỏng"))
+        # The browser keeps its events for one address.
+        restored.port = served.port
+        restored.start()
+        page.goto(desk)
+        expect(page.locator("#pending")).to_contain_text("chưa gửi lại")
+        expect(page.get_by_role("button", name="Gửi lại ngay")).to_be_visible()
+
+        record(served.url, root_publisher(restored), "cycle-opened.v1", {}, cycle)
+        page.reload()
+        expect(page.locator("#pending .result")).to_contain_text("đã ghi nhận")
+        page.goto("about:blank")
+    # Chromium logs the sign-in page, the unknown receipt and the trial's refusal.
+    assert all("status of 4" in error for error in errors), errors
     errors.clear()

@@ -148,7 +148,7 @@ class Chains:
             refusal = problem(Code.DUPLICATE_ID, {"id": envelope.id})
         self._heads[parsed.kid] = ChainHead(envelope.seq, parsed.hash)
         position = len(self._receipts) + 1
-        receipt = {"hash": parsed.hash, "position": position}
+        receipt = {"hash": parsed.hash, "position": position, "rx": "2020-03-01T02:00:00.000Z"}
         if refusal is not None:
             self._receipts[parsed.hash] = 422, {**refusal, **receipt, "outcome": "refused"}
             return self._receipts[parsed.hash]
@@ -167,6 +167,7 @@ class Door(Served):
     chains: Chains
     files: Mapping[str, bytes]
     turn: Callable[[str, bytes], Answer | None] | None = None
+    dry_run: Answer = (200, {"outcome": "recorded"})
     bodies: list[bytes] = field(default_factory=list)
     port: int = field(default_factory=free_port)
 
@@ -184,9 +185,11 @@ class Door(Served):
             await respond(send, 200, "text/javascript", self.files[path[1:]])
         else:
             body = await body_of(receive)
-            if body:
-                self.bodies.append(body)
-            intercepted = self.turn(path, body) if self.turn else None
+            if scope["query_string"] == b"dry_run=true":
+                intercepted = self.dry_run
+            else:
+                self.bodies += [body] if body else []
+                intercepted = self.turn(path, body) if self.turn else None
             status, document = intercepted or self.chains.answer(path, body)
             content = b"<html>" if document is None else json.dumps(document).encode()
             await respond(send, status, PROBLEM if status >= 400 else "application/json", content)

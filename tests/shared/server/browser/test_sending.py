@@ -53,6 +53,22 @@ def settle(page: Page) -> Any:
     return script(page, SETTLE, root=ROOT, origin=ORIGIN)
 
 
+def look(page):
+    """Open the desk, and return what it reports of each event."""
+    watch = """
+    const results = [];
+    await sending.watchPending({ door: "", origin }, () => null, (found) => results.push(...found));
+    return results.map(({ event, problem }) => [event.id, problem?.code ?? "recorded"]);
+    """
+    return script(page, watch, origin=ORIGIN)
+
+
+def lose(page, door, *events):
+    for one in events:
+        assert "receipt" in sign(page, one)
+    door.chains = Chains(door.chains.keys)
+
+
 def ids(door: Door) -> list[str]:
     return [envelope.id for envelope in door.chains.events]
 
@@ -127,19 +143,14 @@ def test_a_page_that_stays_open_sends_again_by_itself_once_the_line_is_back(
 def test_what_a_restore_lost_is_resent_unchanged_unless_the_key_was_used_since(
     page: Page, door: Door
 ) -> None:
-    look = """
-    const results = [];
-    await sending.watchPending({ door: "", origin }, () => null, (found) => results.push(...found));
-    return results.map(({ event, problem }) => [event.id, problem?.code ?? "recorded"]);
-    """
     for name in "abc":
         sign(page, event(name))
     sent = list(door.bodies)
-    assert script(page, look, origin=ORIGIN) == []
+    assert look(page) == []
 
     door.chains = Chains(door.chains.keys)
     door.chains.take(sent[0])
-    assert script(page, look, origin=ORIGIN) == [["b", "recorded"], ["c", "recorded"]]
+    assert look(page) == [["b", "recorded"], ["c", "recorded"]]
     assert door.bodies == sent + sent[1:]
 
     door.chains = Chains(door.chains.keys)
@@ -149,12 +160,59 @@ def test_what_a_restore_lost_is_resent_unchanged_unless_the_key_was_used_since(
     publisher.heads["units"] = ChainHead(2, parse_jws(sent[1]).hash)
     newer = event("d")
     door.chains.take(publisher.sign(newer["type"], "BVHTTDL", newer["data"], event_id="d").encode())
-    assert script(page, look, origin=ORIGIN) == [["c", "LOST_IN_RESTORE"]]
+    assert look(page) == [["c", "LOST_IN_RESTORE"]]
     assert ids(door) == ["a", "b", "d"]
 
-    assert script(page, look, origin=ORIGIN) == [["c", "LOST_IN_RESTORE"]]
+    assert look(page) == [["c", "LOST_IN_RESTORE"]]
     script(page, 'await sending.dismissLost(origin, "c");', origin=ORIGIN)
-    assert script(page, look, origin=ORIGIN) == []
+    assert look(page) == []
+
+
+CLOSING = {"type": "thidua.units.scoring-closed.v1", "subject": "BVHTTDL/BGPB/2020", "data": {}}
+WITHHOLDING = {
+    "type": "thidua.units.text-withheld.v1",
+    "data": {"position": 7, "reason": "Có số điện thoại"},
+}
+
+
+def test_a_lost_closing_and_what_follows_it_are_resent_only_on_request(page, door):
+    lose(page, door, event("a"), event("b") | CLOSING, event("c"))
+    assert look(page) == [["b", "RESEND_ON_REQUEST"], ["a", "recorded"]]
+    assert ids(door) == ["a"]
+
+    script(page, 'await sending.resendLost(origin, "b");', origin=ORIGIN)
+    look(page)
+    assert ids(door) == ["a", "b", "c"]
+
+
+def test_signing_something_else_does_not_resend_a_lost_closing(page, door):
+    lose(page, door, event("a") | CLOSING)
+    sign(page, event("b"))
+    assert ids(door) == ["b"]
+
+
+def test_a_lost_event_waits_until_the_log_would_accept_it(page, door):
+    lose(page, door, event("a"))
+    accepting, door.dry_run = door.dry_run, (422, {"outcome": "refused", "code": "STATE_FORBIDS"})
+    assert (look(page), ids(door)) == ([["a", "STATE_FORBIDS"]], [])
+
+    door.dry_run = accepting
+    assert (look(page), ids(door)) == ([["a", "recorded"]], ["a"])
+
+
+@pytest.mark.parametrize(
+    ("entry", "outcome"),
+    [
+        ((200, {"rx": "2001-01-01T00:00:00.000Z"}), "recorded"),
+        ((200, {"rx": "2999-01-01T00:00:00.000Z"}), "LOST_IN_RESTORE"),
+        ((404, {}), "LOST_IN_RESTORE"),
+    ],
+)
+def test_a_lost_withholding_is_resent_only_if_its_entry_was_kept(page, door, entry, outcome):
+    lose(page, door, event("a") | WITHHOLDING)
+    door.turn = lambda path, _: entry if path == "/v1/entries/7" else None
+    assert look(page) == [["a", outcome]]
+    assert ids(door) == (["a"] if outcome == "recorded" else [])
 
 
 def test_a_machine_whose_clock_is_wrong_signs_with_the_doors_time(page: Page, door: Door) -> None:

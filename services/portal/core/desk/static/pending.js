@@ -4,30 +4,28 @@ import { dropSigned } from "./drafts.js";
 import { entryLink } from "./entries.js";
 import { maySign, openStoredKey } from "./keys.js";
 import { linkRefusal, momentOf, sentences } from "./problems.js";
-import { dismissLost, watchPending } from "./sending.js";
+import { dismissLost, resendLost, watchPending } from "./sending.js";
 
 const shown = document.getElementById("pending");
-const { origin, root, signed, entry, outdated, lost, dismiss } = shown.dataset;
+const { origin, root, signed, entry, outdated, lost, dismiss, held, resend } = shown.dataset;
 
 /** Describe an event's outcome, with a link to its entry once it is recorded. */
-function told({ event, called, receipt, problem, waiting }) {
+function told({ event, called, receipt, problem, waiting, isLost, isHeld }) {
   const className = receipt ? "result" : waiting ? "next" : "wrong";
   const line = Object.assign(document.createElement("p"), { className });
-  const what = `${called ?? event.type.split(".")[2]}, ${signed} ${momentOf(event.time)}: `;
+  const word = event.type.split(".")[2];
+  // The events of one batch share its title.
+  const name = called && (isLost || isHeld) ? `${called} (${word})` : (called ?? word);
+  const what = `${name}, ${signed} ${momentOf(event.time)}: `;
   line.append(what, receipt ? entryLink(entry, receipt.position) : sentences({ problem }));
   linkRefusal(line, { problem });
   return line;
 }
 
-/** Add to the `line` of a lost event the request to enter it again, and the button that calls `onDismissed`. */
-function markAsLost(line, event, onDismissed) {
-  const button = Object.assign(document.createElement("button"), { type: "button", textContent: dismiss });
-  button.addEventListener("click", async () => {
-    await dismissLost(origin, event.id);
-    onDismissed();
-  });
-  line.prepend(Object.assign(document.createElement("strong"), { textContent: lost }), " ");
-  line.append(" ", button);
+/** Put `lead` before the `line` of a lost event, and a button after it. */
+function offer(line, lead, textContent, onclick) {
+  line.prepend(Object.assign(document.createElement("strong"), { textContent: lead }), " ");
+  line.append(" ", Object.assign(document.createElement("button"), { type: "button", textContent, onclick }));
 }
 
 function reloadLink() {
@@ -40,23 +38,35 @@ function reloadLink() {
 export function tellPending(isToldHere = () => false) {
   if (!maySign()) return null;
   const lines = new Map();
-  const listedAsLost = new Set();
   const show = () => shown.replaceChildren(...lines.values());
-  return watchPending({ door: "", origin }, () => openStoredKey(root), (all) => {
+  const drawn = new Set();
+  const isNews = ({ event, isLost, isHeld }) => {
+    if (!isLost && !isHeld) return true;
     // Only the desk lists the lost events. Each is drawn once, so that a screen reader does not repeat it.
-    const results = all.filter((one) => !one.isLost || (lost && !listedAsLost.has(one.event.id)));
+    const state = `${event.id} ${isLost}`;
+    const isNew = Boolean(lost) && !drawn.has(state);
+    drawn.add(state);
+    return isNew;
+  };
+  const dismissNow = async ({ id }) => {
+    await dismissLost(origin, id);
+    lines.delete(id);
+    show();
+  };
+  const resendNow = async ({ id }) => {
+    await resendLost(origin, id);
+    location.reload();
+  };
+  return watchPending({ door: "", origin }, () => openStoredKey(root), (all) => {
+    const results = all.filter(isNews);
     if (results.length === 0) return;
     for (const one of results) {
       if (one.receipt) dropSigned(one.event.id);
       if (isToldHere(one)) continue;
       const line = told(one);
+      if (one.isLost) offer(line, lost, dismiss, () => dismissNow(one.event));
+      if (one.isHeld) offer(line, held, resend, () => resendNow(one.event));
       lines.set(one.event.id, line);
-      if (!one.isLost) continue;
-      listedAsLost.add(one.event.id);
-      markAsLost(line, one.event, () => {
-        lines.delete(one.event.id);
-        show();
-      });
     }
     // The desk's tasks were listed before these events were recorded.
     if (outdated && results.some(({ receipt }) => receipt)) lines.set("reload", reloadLink());
