@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+import re
+from functools import cache
+from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter, Response
 
@@ -14,6 +16,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from pathlib import Path
 
+_DOC_COMMENT: Final = re.compile(rb"^/\*\*(?:(?!\*/|@license).)*\*/\n", re.MULTILINE | re.DOTALL)
+"""The comments on top-level names, which are a fifth of the scripts that a phone must load."""
+
 
 def script_routes(folders: Iterable[Path]) -> APIRouter:
     """Return routes that serve the workspace's scripts and the shared ones under one path, ``tep/``, so they can import each other."""
@@ -21,15 +26,19 @@ def script_routes(folders: Iterable[Path]) -> APIRouter:
     desk_scripts = {
         path.name: path.read_bytes() for folder in folders for path in folder.glob("*.js")
     }
-    scripts = {**{name: script(name) for name in FILES}, **desk_scripts}
+    sources = {**{name: script(name) for name in FILES}, **desk_scripts}
 
     # The numbered path lets a browser retry a module whose failed load it has cached.
     @routes.get(f"{ROOT}/tep/{{turn:int}}/{{name}}")
     @routes.get(f"{ROOT}/tep/{{name}}")
     def serve_script(name: str) -> Response:
         headers = {"cache-control": "no-cache", "x-content-type-options": "nosniff"}
-        return Response(
-            require_found(scripts.get(name), name), media_type=MEDIA_TYPE, headers=headers
-        )
+        content = _without_doc_comments(require_found(sources.get(name), name))
+        return Response(content, media_type=MEDIA_TYPE, headers=headers)
 
     return routes
+
+
+@cache
+def _without_doc_comments(source: bytes) -> bytes:
+    return _DOC_COMMENT.sub(b"", source)
