@@ -107,6 +107,7 @@ class _ObservedDoor(DoorClient):
 
     def __init__(self, host: Host, publisher: ContinuousPublisher) -> None:
         super().__init__(host.url("door"), timeout=TIMEOUT_SECONDS)
+        self.sign_in(publisher.key)
         self.wants_signed_receipts = True
         self.arrival_receipts: set[str] = set()
         self._publisher = publisher
@@ -138,7 +139,7 @@ class OutboxPublisher(ContinuousPublisher):
         return [line for line in self._client.outbox.evidence() if line not in pending]
 
     def _queue(self, event: Event) -> int:
-        return self._client.queue(*event, check=False).n
+        return self._client.queue(*event, check=False, again=True).n
 
     def _send(self, host: int) -> dict[int, int]:
         self._client.door = self._doors[host]

@@ -81,7 +81,9 @@ class Seen:
 
     def _decode(self, token: bytes) -> None:
         try:
-            decoded = b64decode(token + b"=" * (-len(token) % 4), altchars=b"-_")
+            # A token may be in either alphabet.
+            standard = token.replace(b"-", b"+").replace(b"_", b"/")
+            decoded = b64decode(standard + b"=" * (-len(token) % 4))
         except ValueError:
             return
         self.numbers.add(int.from_bytes(decoded, "big"))

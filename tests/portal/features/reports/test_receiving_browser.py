@@ -111,7 +111,9 @@ def test_each_submission_is_opened_by_its_receiver_and_not_by_another_cluster(
     # This dossier is late, so it cannot qualify.
     page.get_by_label("SOD, Kết quả").select_option("received")
     follow(page.get_by_role("button", name="Chọn “Đủ điều kiện”"))
-    review_and_sign(page)
+    follow(page.locator("#form button.main"))
+    page.get_by_label("Các giá trị này đều đúng").check()
+    page.locator("#sign").click()
     expect(page.locator("#outcome")).to_contain_text("(11)")
 
 
