@@ -112,8 +112,8 @@ class _ObservedDoor(DoorClient):
         self.arrival_receipts: set[str] = set()
         self._publisher = publisher
 
-    def _request(self, *arguments: Any, **options: Any) -> Reply:
-        reply, now = super()._request(*arguments, **options), time.monotonic()
+    def request(self, *arguments: Any, **options: Any) -> Reply:
+        reply, now = super().request(*arguments, **options), time.monotonic()
         self.arrival_receipts.update(reply.document.get("arrival_receipts", ()))
         for result in reply.document.get("results", [reply.document]):
             if result.get("outcome") in ("recorded", "refused"):
