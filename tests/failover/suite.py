@@ -200,6 +200,7 @@ class Suite:
         if host.archive.checkpoint() != signed or _fingerprints(host) != self._fingerprints:
             raise FailedError("the restored archive or read models differ from the deleted ones")
         with closing(DoorClient(host.url("door"))) as door:
+            door.sign_in(self._publishers[0].key)
             for receipt in self._acknowledgements():
                 answer = door.receipt(receipt.event_hash).document
                 if (answer.get("position"), answer.get("outcome")) != receipt[1:]:
