@@ -148,7 +148,7 @@ def test_a_clerk_prepares_the_head_returns_it_once_and_signs(
     screenshot(head.page, tmp_path / "6-changed.png")
     expect(head.page.locator("#sign")).to_be_enabled()
     head.page.locator("#sign").click()
-    head.reads("outcome", "dữ liệu cá nhân")
+    head.reads("outcome", "hoặc phải công khai theo quy định")
     head.page.locator("#nobodys").click()
     head.page.locator("#sign").click()
     head.reads("outcome", "Đã ghi")
