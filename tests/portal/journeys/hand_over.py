@@ -84,7 +84,9 @@ def _begin(authority: Clerk, chair: Clerk) -> None:
     chair.look("elected-chair")
     authority.go_to_desk("Mở trang bàn giao")
     authority.go("Mở trang bàn giao")
-    expect(authority.main.get_by_label("nhập thay các đơn vị nộp bản giấy")).to_be_checked()
+    lets_record = authority.main.get_by_label("nhập thay các đơn vị nộp bản giấy")
+    expect(lets_record).not_to_be_checked()
+    authority.press(lets_record)
     basis = authority.main.get_by_label("Văn bản căn cứ")
     expect(basis).to_have_value("Kế hoạch số 3/KH-UBND")
 

@@ -178,9 +178,16 @@ def score_itself_on_a_phone(unit, link):
     total = unit.main.locator("tr.total").first
     expect(total).to_contain_text("365")
     assert unit.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
-    unit.page.locator("#sign").click()
-    expect(unit.page.locator("#receipt")).to_be_visible()
-    unit.page.reload()
+    task = unit.page.url
+    expect(unit.page.locator(":is(#sign, #to-review):visible")).to_be_enabled()
+    # Before the season of the scores, a review asks whether they belong to this year.
+    if unit.page.locator("#to-review").is_visible():
+        unit.click("Xem lại và ký")
+        unit.sign("self-score")
+    else:
+        unit.page.locator("#sign").click()
+        expect(unit.page.locator("#receipt")).to_be_visible()
+    unit.page.goto(task)
     expect(total).to_contain_text("365")
     expect(unit.page.locator("#sign")).to_be_disabled()
 
@@ -189,7 +196,7 @@ def assert_log_verifies(served):
     archive, policy = served.data / "archive" / "archive", served.folder / "policy.txt"
     keys = json.loads((served.data / "secrets" / "founding" / "founded.json").read_bytes())
     policy.write_text(f"#root {keys['root_spki']}\nlog {keys['archive_vkey']}\nquorum none\n")
-    position = httpx.get(f"{served.url}/v1/units", timeout=PATIENCE).json()["position"]
+    position = httpx.get(f"{served.url}/v1/status", timeout=PATIENCE).json()["position"]
     served.wait_until_verifiable(position)
     served.kill_all()
     first = thidua("verify", archive, "--policy", policy)

@@ -87,10 +87,10 @@ def test_64_units_and_100_criteria_are_pasted_handed_over_and_signed(new_page, t
         expect(cell(clerk, "cum-cham/U40/2.1")).to_be_focused()
         assert cell(clerk, "cum-cham/AA/1.1").count() == 0
         # What is too wide for this page continues in the next one's columns.
-        cell(clerk, "cum-cham/U47/1.1").focus()
+        cell(clerk, "cum-cham/U45/1.1").focus()
         paste(clerk, "8\t7")
-        expect(cell(clerk, "cum-cham/U48/1.1")).to_have_value("7")
-        expect(cell(clerk, "cum-cham/U47/1.1")).to_have_value("8")
+        expect(cell(clerk, "cum-cham/U46/1.1")).to_have_value("7")
+        expect(cell(clerk, "cum-cham/U45/1.1")).to_have_value("8")
         clerk.keyboard.press("Control+z")
         cell(clerk, "diem/ngay-chot").fill(year.day("20/11"))
         review(clerk, "Bảng tổng hợp điểm")

@@ -142,7 +142,8 @@ def open_with_a_late_arrival(chair, phones):
         phone.page.wait_for_url(f"**/ban-lam-viec/{unit}/hoi-nghi/**")
         phone.sees("Đơn vị AA chủ trì và ký bước này")
     chair.signs("Ký thông qua điểm và xếp hạng")
-    assert chair.spent() == (2, 2)
+    # Two of the clicks confirm the roll call.
+    assert chair.spent() == (4, 2)
     phones[1].sees("hãy nhờ thư ký của Đơn vị AA")
     phones[1].look("late")
     chair.marks("Ghi có mặt", "DD")

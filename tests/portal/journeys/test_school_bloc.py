@@ -126,7 +126,8 @@ def correct_five_values(user):
         "Trường PTDTNT THPT tỉnh Vân Sơn",
     )
     efforts.append(sign_as_typing_error(user))
-    assert efforts == [(5, 1)] * 4
+    # A tick confirms the attendance, and another the short name that follows the new one.
+    assert efforts == [(5, 1), (5, 1), (6, 1), (6, 1)]
 
     user.click("Điểm")
     user.fill(

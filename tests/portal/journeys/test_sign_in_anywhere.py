@@ -45,7 +45,7 @@ def move(served, target):
 
 def with_decoded_parts(text):
     """Return a request's text and whatever it holds in base64, such as the payload of a JWS."""
-    runs = re.findall(r"[\w+/-]{22,}", text, re.ASCII)
+    runs = re.findall(r"[\w-]{22,}", text.replace("+", "-").replace("/", "_"), re.ASCII)
     parts = [urlsafe_b64decode(f"{run}AAA"[: (len(run) + 3) // 4 * 4]) for run in runs]
     return b"\n".join([unquote(text).encode(), *parts])
 
