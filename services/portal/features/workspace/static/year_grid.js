@@ -195,10 +195,12 @@ export class Grid {
   /** Paste rows of texts at the selection. If they are too wide for a page of the score grid, show all units first. */
   async pasteRange(source) {
     const { box, active } = this;
-    const table = [...this.root.querySelectorAll("tbody")].indexOf(box.body);
+    // The number of tables for printing grows with the units that are shown.
+    const bodies = () => [...this.root.querySelectorAll("tbody")].filter((one) => !one.closest(".print-group"));
+    const table = bodies().indexOf(box.body);
     const whole = source.some((texts) => box.left + texts.length > active.parentElement.cells.length) ? wholeGridOf(active) : null;
     if (whole !== null && (await this.open(whole.address))) box.left += box.left < LEADING_COLUMNS ? 0 : whole.skipped;
-    const [body, { top, left, height, width }] = [this.root.querySelectorAll("tbody")[table], box];
+    const [body, { top, left, height, width }] = [bodies()[table], box];
     const size = (selected, copied) => (selected % copied === 0 ? selected : copied);
     const [entries, skipped] = [[], []];
     times(size(height, source.length), (down) => {
@@ -207,7 +209,7 @@ export class Grid {
         const [value, target] = [texts[right % texts.length], controlIn(cells?.[left + right])];
         const isRepeat = down >= source.length || right >= texts.length;
         if (target !== null && target.type !== "file") entries.push([target, value]);
-        else if (value !== "" && !isRepeat) skipped.push([value, () => this.root.querySelectorAll("tbody")[table]?.rows[top + down]?.cells[left + right]]);
+        else if (value !== "" && !isRepeat) skipped.push([value, () => bodies()[table]?.rows[top + down]?.cells[left + right]]);
       });
     });
     this.write("paste", entries, skipped);
