@@ -16,6 +16,7 @@ from tests.portal.features.workspace.grid_page import (
     put_in_draft,
     review,
 )
+from tests.portal.support.review_questions import confirm_all
 from tests.portal.support.sitting import open_key
 from tests.support.waiting import PATIENCE, wait_until
 from tests.tools.running.serve.running import AUTHORITY, IDENTITY, ORIGIN, Served
@@ -100,6 +101,8 @@ def test_64_units_and_100_criteria_are_pasted_handed_over_and_signed(new_page, t
         site.sit_down(head)
         head.reload()
         head.locator("#to-sign").get_by_role("button", name="Xem").click()
+        head.locator("#sign:enabled").wait_for()
+        confirm_all(head)
         head.locator("#sign").click()
         expect(head.locator("#outcome")).to_contain_text("Đã ghi tất cả")
 
