@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from functools import cache
 from pathlib import Path
 from typing import Final
 
@@ -9,10 +11,17 @@ FOLDER: Final = Path(__file__).parent
 FILES: Final = tuple(sorted(path.name for path in FOLDER.glob("*.js")))
 """The scripts' file names. The scripts import each other by relative URL, so they must be served from one directory."""
 MEDIA_TYPE: Final = "text/javascript; charset=utf-8"
+_DOC_COMMENT: Final = re.compile(rb"^/\*\*(?:(?!\*/|@license).)*\*/\n", re.MULTILINE | re.DOTALL)
 
 
 def script(name: str) -> bytes:
     """Return the content of a script listed in :data:`FILES`, or raise ``KeyError`` for any other name."""
     if name not in FILES:
         raise KeyError(name)
-    return (FOLDER / name).read_bytes()
+    return read_script(FOLDER / name)
+
+
+@cache
+def read_script(path: Path) -> bytes:
+    """Return a script without the comments on its top-level names, which are a fifth of what a phone must load."""
+    return _DOC_COMMENT.sub(b"", path.read_bytes())
