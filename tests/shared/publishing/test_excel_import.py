@@ -95,7 +95,7 @@ def site(desk):
             if self.command != "HEAD":
                 self.wfile.write(response.content)
 
-        do_GET = do_HEAD = do_PATCH = do_POST = answer  # noqa: N815
+        do_GET = do_HEAD = do_PATCH = do_POST = answer  # noqa: N815 - the base class calls these
 
     with listening(Answering) as url:
         (desk.folder / "thidua.toml").write_text(
