@@ -98,7 +98,7 @@ def test_one_command_with_the_fingerprint_says_why_a_unit_came_second(sealed_yea
     assert version["en"].startswith("ranking version 1: 2. LCH 98.5; approved (entry ")
     assert CliRunner().invoke(app, words).exit_code == 2
     mistyped = CliRunner().invoke(app, [*words[:3], "LHC", "--json", *trust])
-    assert (mistyped.exit_code, json.loads(mistyped.stdout)["complete"]) == (4, False)
+    assert (mistyped.exit_code, json.loads(mistyped.stdout)["complete"]) == (5, False)
 
 
 @pytest.fixture(scope="module")
