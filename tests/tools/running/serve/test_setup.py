@@ -58,14 +58,16 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         fingerprint = page.locator("#onward code").inner_text()
         wait_until(lambda: f"key fingerprint: {fingerprint}" in served.output(), "the fingerprint")
 
+        page.locator("#next").click()
+        expect(page.locator("#key.open")).to_be_visible()
+        keys = f"{site}/ban-lam-viec/khoa/da-dang-ky.json"
+        wait_until(lambda: "SNVLC/van-thu" in page.request.get(keys).text(), "the key")
+        units = page.request.get(f"{site}/ban-lam-viec/SNVLC/danh-muc/don-vi")
+        assert "Phòng Thi đua" in units.text()
         with httpx.Client(
             base_url=site, verify=ssl.create_default_context(cafile=certificate)
         ) as client:
-            wait_until(
-                lambda: "SNVLC/van-thu" in client.get("/ban-lam-viec/khoa/da-dang-ky.json").text,
-                "the key",
-            )
-            assert "Phòng Thi đua" in client.get("/ban-lam-viec/SNVLC/danh-muc/don-vi").text
+            assert client.get("/ban-lam-viec/SNVLC/danh-muc/don-vi").status_code == 401
             assert (
                 client.get("/", extensions={"target": b"/tham-gia/../metrics"}).status_code == 404
             )
