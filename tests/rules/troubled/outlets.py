@@ -112,6 +112,7 @@ class Outlets(ExitStack):
         events = self._folder / "feed.json"
         events.write_text(json.dumps(self.feed()))
         form = self._folder / "form.xlsx"
+        form.unlink(missing_ok=True)
         _run(excel.app, "template", kind, form, "--from", events, "--cycle", CYCLE)
         return load_workbook(form)
 
