@@ -23,5 +23,5 @@ def script(name: str) -> bytes:
 
 @cache
 def read_script(path: Path) -> bytes:
-    """Return a script without the comments on its top-level names, which are a fifth of what a phone must load."""
+    """Return a script without the comments on its top-level names, so that a phone loads less."""
     return _DOC_COMMENT.sub(b"", path.read_bytes())
