@@ -4,8 +4,9 @@
  * A dropped connection, a suspended computer or a second tab neither loses nor duplicates an event.
  */
 
-import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered, isKeyRefused } from "./faults.js";
+import { AWAITS_TURN, LOST, awaitsRequest, reasonToHold, requeueLostEvents, wouldHitAnotherEntry } from "./lost_events.js";
+import { UNKNOWN, outboxId, pendingEvents, requestJson } from "./outbox.js";
 import { hasSession, renewSession } from "./session.js";
 import { signEvent } from "./signing.js";
 import { everything, keep, kept, remove } from "./store.js";
@@ -20,10 +21,6 @@ const RETENTION_MS = 90 * 24 * 3600 * 1000;
 /** Refusal codes meaning that another tab or machine used the key's next sequence number, so the event was not logged. */
 const CHAIN_CONFLICT_CODES = ["CHAIN_FORK", "CHAIN_EXPECTED"];
 
-/** The event types after which other offices' lost events would be refused. */
-const CLOSING_TYPE = /-(closed|concluded)\.v\d+$/;
-const WITHHOLDING = "text-withheld";
-
 const UNSIGNED = {
   code: "DOOR_AWAY",
   title_vi: "Chưa gửi được: cổng tiếp nhận chưa trả lời",
@@ -33,15 +30,6 @@ const UNSIGNED = {
   detail_en: "Nothing was signed. What you filled in is still on this page.",
   fix_en: "Check your connection and try again in a few minutes.",
 };
-const UNKNOWN = {
-  code: "ANSWER_PENDING",
-  title_vi: "Đã ký, chưa biết sổ đã ghi hay chưa",
-  detail_vi: "Văn bản đã ký được giữ trong trình duyệt này.",
-  fix_vi: "Đừng nhập lại. Khi có mạng, trang tự gửi lại đúng văn bản đó, không thành hai lần. Kết quả hiện ở đây, hoặc khi anh chị mở lại trang.",
-  title_en: "Signed, but not yet confirmed as recorded",
-  detail_en: "What you signed is kept in this browser.",
-  fix_en: "Do not enter it again. It will be resent automatically when the connection returns, and recorded only once. The result appears here, or when you reopen the page.",
-};
 const NEEDS_KEY = {
   code: "SIGN_AGAIN",
   title_vi: "Cần ký lại: máy khác vừa dùng khóa này",
@@ -50,26 +38,6 @@ const NEEDS_KEY = {
   title_en: "Sign again: another machine has just used this key",
   detail_en: "The log has not recorded it.",
   fix_en: "Sign in and sign again; you do not need to re-enter anything.",
-};
-const LOST = {
-  code: "LOST_IN_RESTORE",
-  title_vi: "Sổ đã được khôi phục và không còn văn bản này",
-  detail_vi: "Không gửi lại nguyên bản đã ký được.",
-  fix_vi: "Xem trên bàn làm việc: nếu chưa ai nộp lại thì nhập và ký lại.",
-  title_en: "The log was restored and no longer has this",
-  detail_en: "It cannot be resent as it was signed.",
-  fix_en: "Check the desk: unless somebody has submitted it again, enter and sign it again.",
-};
-const ENDS_A_STEP = {
-  code: "RESEND_ON_REQUEST",
-  title_vi: "Việc này kết thúc một bước của năm, nên không tự gửi lại",
-  fix_vi: "Chỉ gửi lại khi các đơn vị đã gửi lại xong phần thuộc bước đó.",
-  title_en: "This ends a step of the year, so it is not resent automatically",
-  fix_en: "Resend it only once the units have resent what belongs to that step.",
-};
-const AWAITS_OTHERS = {
-  fix_vi: "Có thể một việc có trước chưa được gửi lại. Trang sẽ tự gửi khi sổ nhận được; gửi ngay thì bị từ chối.",
-  fix_en: "An earlier event may not be back yet. This page resends it once the log would accept it; sent now, it is refused.",
 };
 const CHANGED = {
   code: "SIGNED_BEFORE",
@@ -127,6 +95,7 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
  * because it once counted, and nothing else says that it must be entered again.
  *
  * A lost event `isHeld` until `resendLost` is called if it closes something, or, with `isPatient`, while the log would refuse it.
+ * The key's later lost events for that service are held with it.
  */
 export async function settlePending({ door, origin }, signer = null, { isPatient = false } = {}) {
   const results = [];
@@ -134,9 +103,10 @@ export async function settlePending({ door, origin }, signer = null, { isPatient
     await withKeyLock(kid, async () => {
       const heldServices = new Set();
       for (const waiting of await pendingEvents(origin)) {
-        if (waiting.kid !== kid || (waiting.wasLost && heldServices.has(waiting.service))) continue;
+        if (waiting.kid !== kid) continue;
         try {
-          const reason = await reasonToHold({ ...waiting, door }, isPatient);
+          const isBehind = waiting.wasLost && heldServices.has(waiting.service);
+          const reason = isBehind ? AWAITS_TURN : await reasonToHold({ ...waiting, door }, isPatient);
           if (reason !== null) {
             heldServices.add(waiting.service);
             results.push({ ...eventAndLabel(waiting), problem: reason, waiting: true, isHeld: true });
@@ -192,35 +162,6 @@ export function watchPending(place, open, told) {
   return requeueLostEvents(place).then(look);
 }
 
-/**
- * Make the recorded events that a restored log lacks pending again. Call this before signing anything new.
- *
- * A restore loses the end of the log, so the search goes backwards and normally ends with its first request.
- */
-export async function requeueLostEvents({ door, origin }) {
-  const recorded = (await everything("outbox")).filter((item) => item.origin === origin && item.state === "recorded");
-  const lost = [];
-  try {
-    for (const item of recorded.sort(byAge).reverse()) {
-      const [, document] = await requestJson(door, `/v1/receipts/${item.answer.hash}`, UNKNOWN);
-      if (document.code !== "RECEIPT_UNKNOWN") break;
-      lost.unshift(item);
-    }
-  } catch (error) {
-    if (!(error instanceof Unanswered)) throw error;
-  }
-  for (const item of lost) {
-    const outcome = item.recordedToken ? { state: "waiting", token: item.recordedToken } : { state: "refused", answer: LOST };
-    await keep("outbox", { ...item, ...outcome, wasLost: true, isRequested: false, told: false });
-  }
-}
-
-/** Stop reporting the lost event with the id `eventId`. */
-export const dismissLost = (origin, eventId) => update(outboxId(origin, eventId), { told: true });
-
-/** Have the next attempt send the held event with the id `eventId`. */
-export const resendLost = (origin, eventId) => update(outboxId(origin, eventId), { isRequested: true });
-
 /** Store an event that was recorded without `signAndSend`, so that it can be resent after a restore. */
 export function keepRecorded(origin, kid, { event, token, hash }, receipt, called = null) {
   const item = { id: outboxId(origin, event.id), origin, service: serviceOf(event.type), kid, event, called, earlier: [] };
@@ -235,48 +176,9 @@ export function keepReceipts(origin, response, event) {
 
 const serviceOf = (type) => type.split(".")[1];
 const eventAndLabel = ({ event, called }) => ({ event, called });
-const outboxId = (origin, id) => `${origin} ${id}`;
 const contentOf = ({ type, subject, correction, onbehalfof, document, stated, data }) =>
   JSON.stringify([type, subject, correction, onbehalfof, document, stated, data]);
-const byAge = (first, second) => first.at - second.at || (first.answer?.position ?? 0) - (second.answer?.position ?? 0);
 const withKeyLock = (kid, work) => navigator.locks.request(`thidua/${kid}`, work);
-
-async function pendingEvents(origin) {
-  const all = await everything("outbox");
-  return all.filter((one) => one.origin === origin && one.state === "waiting").sort(byAge);
-}
-
-async function update(id, changes) {
-  const item = await kept("outbox", id);
-  if (item !== undefined) await keep("outbox", { ...item, ...changes });
-}
-
-function awaitsRequest({ wasLost, isRequested, event }) {
-  return Boolean(wasLost) && !isRequested && CLOSING_TYPE.test(event.type);
-}
-
-/** Return the problem for which a lost event is not resent yet, or null. A refusal would be final. */
-async function reasonToHold(item, isPatient) {
-  if (awaitsRequest(item)) return ENDS_A_STEP;
-  if (!isPatient || !item.wasLost || item.isRequested) return null;
-  const refusal = await refusalOf(item);
-  return refusal === null || refusal.code === "POSITION_LOST" ? null : { ...refusal, ...AWAITS_OTHERS };
-}
-
-/** Return the refusal that the rules would now give a signed event, or null. Nothing is recorded. */
-async function refusalOf({ door, token }) {
-  const options = { method: "POST", headers: { "content-type": "application/jose" }, body: token };
-  const [, document] = await requestJson(door, "/v1/events?dry_run=true", UNKNOWN, options);
-  return document.outcome === "refused" ? document : null;
-}
-
-/** Return whether a lost event withholds or shows the text at a position where the log no longer has the same entry. */
-async function namesAnotherEntry({ door, event: { type, data }, answer }) {
-  if (type.split(".")[2] !== WITHHOLDING && data.event !== WITHHOLDING) return false;
-  const [status, entry] = await requestJson(door, `/v1/entries/${(data.item ?? data).position}`, UNKNOWN);
-  if (status !== 200 && status !== 404) throw new Unanswered(UNKNOWN);
-  return status === 404 || !(entry.rx <= answer.rx);
-}
 
 function refuse(problem) {
   throw new Refused(problem);
@@ -294,8 +196,7 @@ async function told(settled) {
  */
 async function settle(given, signer) {
   let item = given;
-  // Not every log refuses it. If this one does, it is sent, so that the key's later events can follow it in the chain.
-  if (item.wasLost && (await namesAnotherEntry(item)) && (await refusalOf(item)) === null) return storeOutcome(item, "refused", LOST);
+  if (item.wasLost && (await wouldHitAnotherEntry(item))) return storeOutcome(item, "refused", LOST);
   for (let turn = 0; turn < MAX_ATTEMPTS; turn += 1) {
     const resumed = item.token !== null;
     if (!resumed && signer === null) return item;
@@ -368,17 +269,4 @@ async function findEarlierReceipt({ door, earlier }) {
     if (status === 200 && document.outcome === "recorded") return { ...document, hash };
   }
   return null;
-}
-
-/** Send a request and return its status, its JSON body, and the milliseconds by which the door's clock is ahead. */
-async function requestJson(door, path, away, options = {}) {
-  try {
-    // Cookies carry the session, and an office's login proxy may need its own.
-    const response = await fetchInTime(`${door}${path}`, { ...options, credentials: "same-origin" });
-    const ahead = Date.parse(response.headers.get("date")) - Date.now();
-    return [response.status, await response.json(), ahead || 0];
-  } catch {
-    // The connection failed, or something other than the door responded.
-    throw new Unanswered(away);
-  }
 }

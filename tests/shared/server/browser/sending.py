@@ -35,7 +35,7 @@ def page(page: Page, door: Door) -> Page:
 def script(page: Page, body: str, **given: Any) -> Any:
     """What *body* returns, with the modules and the names in *given* at hand."""
     names = "".join(f"const {name} = {json.dumps(value)};" for name, value in given.items())
-    loaded = "const [keys, sending, store] = await Promise.all(['/keys.js', '/sending.js', '/store.js'].map((one) => import(one)));"
+    loaded = "const [keys, lostEvents, sending, store] = await Promise.all(['/keys.js', '/lost_events.js', '/sending.js', '/store.js'].map((one) => import(one)));"
     return page.evaluate(f"(async () => {{ {loaded} {names} {body} }})()")
 
 

@@ -164,7 +164,7 @@ def test_what_a_restore_lost_is_resent_unchanged_unless_the_key_was_used_since(
     assert ids(door) == ["a", "b", "d"]
 
     assert look(page) == [["c", "LOST_IN_RESTORE"]]
-    script(page, 'await sending.dismissLost(origin, "c");', origin=ORIGIN)
+    script(page, 'await lostEvents.dismissLost(origin, "c");', origin=ORIGIN)
     assert look(page) == []
 
 
@@ -177,10 +177,10 @@ WITHHOLDING = {
 
 def test_a_lost_closing_and_what_follows_it_are_resent_only_on_request(page, door):
     lose(page, door, event("a"), event("b") | CLOSING, event("c"))
-    assert look(page) == [["b", "RESEND_ON_REQUEST"], ["a", "recorded"]]
+    assert look(page) == [["b", "RESEND_ON_REQUEST"], ["c", "AWAITS_TURN"], ["a", "recorded"]]
     assert ids(door) == ["a"]
 
-    script(page, 'await sending.resendLost(origin, "b");', origin=ORIGIN)
+    script(page, 'await lostEvents.resendLost(origin, "b");', origin=ORIGIN)
     look(page)
     assert ids(door) == ["a", "b", "c"]
 

@@ -7,7 +7,8 @@
 import { keepLatestCheckpoint, seenCheckpoint } from "./checkpoint.js";
 import { fetchInTime } from "./deadline.js";
 import { Refused, Unanswered, isKeyRefused } from "./faults.js";
-import { keepReceipts, keepRecorded, requeueLostEvents, settlePending } from "./sending.js";
+import { requeueLostEvents } from "./lost_events.js";
+import { keepReceipts, keepRecorded, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
 import { storeFile } from "./uploading.js";
 

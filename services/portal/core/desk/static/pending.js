@@ -3,8 +3,9 @@
 import { dropSigned } from "./drafts.js";
 import { entryLink } from "./entries.js";
 import { maySign, openStoredKey } from "./keys.js";
+import { AWAITS_TURN, dismissLost, resendLost } from "./lost_events.js";
 import { linkRefusal, momentOf, sentences } from "./problems.js";
-import { dismissLost, resendLost, watchPending } from "./sending.js";
+import { watchPending } from "./sending.js";
 
 const shown = document.getElementById("pending");
 const { origin, root, signed, entry, outdated, lost, dismiss, held, resend } = shown.dataset;
@@ -22,9 +23,7 @@ function told({ event, called, receipt, problem, waiting, isLost, isHeld }) {
   return line;
 }
 
-/** Put `lead` before the `line` of a lost event, and a button after it. */
-function offer(line, lead, textContent, onclick) {
-  line.prepend(Object.assign(document.createElement("strong"), { textContent: lead }), " ");
+function offer(line, textContent, onclick) {
   line.append(" ", Object.assign(document.createElement("button"), { type: "button", textContent, onclick }));
 }
 
@@ -40,10 +39,10 @@ export function tellPending(isToldHere = () => false) {
   const lines = new Map();
   const show = () => shown.replaceChildren(...lines.values());
   const drawn = new Set();
-  const isNews = ({ event, isLost, isHeld }) => {
+  const isNews = ({ event, problem, isLost, isHeld }) => {
     if (!isLost && !isHeld) return true;
     // Only the desk lists the lost events. Each is drawn once, so that a screen reader does not repeat it.
-    const state = `${event.id} ${isLost}`;
+    const state = `${event.id} ${isLost} ${problem.code}`;
     const isNew = Boolean(lost) && !drawn.has(state);
     drawn.add(state);
     return isNew;
@@ -64,8 +63,10 @@ export function tellPending(isToldHere = () => false) {
       if (one.receipt) dropSigned(one.event.id);
       if (isToldHere(one)) continue;
       const line = told(one);
-      if (one.isLost) offer(line, lost, dismiss, () => dismissNow(one.event));
-      if (one.isHeld) offer(line, held, resend, () => resendNow(one.event));
+      const lead = one.isLost ? lost : one.isHeld && held;
+      if (lead) line.prepend(Object.assign(document.createElement("strong"), { textContent: lead }), " ");
+      if (one.isLost) offer(line, dismiss, () => dismissNow(one.event));
+      if (one.isHeld && one.problem !== AWAITS_TURN) offer(line, resend, () => resendNow(one.event));
       lines.set(one.event.id, line);
     }
     // The desk's tasks were listed before these events were recorded.
