@@ -143,6 +143,16 @@ def flush_outbox(
             ),
         ),
     ] = False,
+    resend: Annotated[
+        int | None,
+        typer.Option(
+            metavar="N",
+            help=both(
+                "Gửi lại sự kiện số N, bị mất khi khôi phục sổ và đang được giữ lại.",
+                "Resend event N, which a restore has lost and which is held back.",
+            ),
+        ),
+    ] = None,
     wait: Wait = 10,
     as_json: AsJson = False,
 ) -> None:
@@ -157,6 +167,8 @@ def flush_outbox(
     ).client(wait=wait)
     described = _describe_outbox(client.outbox, as_json=as_json)
     with closing(client.door):
+        if resend is not None:
+            client.outbox.release(resend)
         flushed = client.flush(patience=patience, adopt=adopt)
     items = sorted(
         {item.n: item for item in (*flushed.settled, *flushed.unsent)}.values(), key=lambda i: i.n

@@ -441,10 +441,32 @@ class Outbox:
         lost_items = self.after(kid, service, head)
         with self._store.changing() as connection:
             _store_chain_head(connection, kid, service, head)
-            reopened = [row[0] for row in connection.execute(_SELECT_REOPENED, (kid, service))]
-            for number in [*reopened, *(item.n for item in lost_items)]:
+            reopened = connection.execute(_SELECT_REOPENED, (kid, service))
+            outcomes = {number: json.loads(receipt)["outcome"] for number, _, receipt in reopened}
+            outcomes |= {item.n: item.state for item in lost_items}
+            for number, outcome in outcomes.items():
                 _update_item(connection, number, State.SIGNED)
+                connection.execute(
+                    "INSERT OR REPLACE INTO lost_events VALUES (?, ?)",
+                    (number, outcome == State.RECORDED),
+                )
         return lost_items
+
+    def lost_events(self) -> dict[int, bool]:
+        """
+        Return the numbers of the events that the log has ever lost, and whether each may be held back.
+
+        That is false for an event that had been refused, and after :meth:`release`.
+        """
+        with self._store.reading() as connection:
+            query = "SELECT n, may_be_held FROM lost_events"
+            return {number: bool(may_be_held) for number, may_be_held in connection.execute(query)}
+
+    def release(self, number: int) -> None:
+        """Have a lost event resent in its turn, whatever its decision will be. Raise ``NotInOutboxError`` for a wrong number."""
+        with self._store.changing() as connection:
+            _load_item(connection, number)
+            connection.execute("UPDATE lost_events SET may_be_held = 0 WHERE n = ?", (number,))
 
     def reopen(self, number: int) -> Item:
         """

@@ -13,6 +13,7 @@ import time
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
+from itertools import takewhile
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
@@ -23,6 +24,7 @@ from thidua.client.door_client import (
     DoorUnreachableError,
 )
 from thidua.client.holds import PENDING, Hold, busy_hold, hold_of, is_signer_fault
+from thidua.client.lost_events import reason_to_hold
 from thidua.client.neutral_names import citations_in
 from thidua.client.outbox import State
 from thidua.client.outbox_state import IN_LOG
@@ -184,8 +186,6 @@ class PublisherClient:
     """The (key id, service) chains for which this client has confirmed that the log matches the outbox."""
     _unconfirmed_chains: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
     """The chains that could not be confirmed against the log; the next flush checks them again."""
-    _lost_numbers: set[int] = field(default_factory=set, init=False, repr=False)
-    """The events that this client has found missing from the log."""
     _checkpoint_fetched_at: float | None = field(default=None, init=False, repr=False)
     _chosen_seen: Seen | None = field(default=None, init=False, repr=False)
     """The checkpoint that this client gave the publisher, as opposed to one that the calling program set."""
@@ -344,7 +344,7 @@ class PublisherClient:
         """
         Send all unsent events; the argument *patience* is the number of seconds for which to retry transient failures.
 
-        Events that the log has lost in a restore are sent again.
+        Events that the log has lost in a restore are sent again, each once the log would accept it.
 
         Raises ``LockedError`` if another process is still sending after *patience* seconds. Raises
         ``ForkedError`` if another system has used the same signing key, unless *adopt* is true; every
@@ -367,20 +367,19 @@ class PublisherClient:
         # Another worker may have delivered some events between the rounds.
         items = map(self.outbox.item, dict.fromkeys(numbers))
         settled = tuple(item for item in items if item.state in IN_LOG)
+        lost = self.outbox.lost_events()
+        resent = [item for item in settled if item.n in lost]
         return Flushed(
             settled,
             tuple(self.outbox.unsent),
             {service: hold.summary for service, hold in self.held_back.items()},
             {service: message_of(error) for service, error in errors.items()},
-            {item.n: hashes for item in settled if (hashes := self._find_missing_files(item))},
+            {item.n: hashes for item in resent if (hashes := self._find_missing_files(item))},
         )
 
-    def _mark_lost(self, kid: str, service: str, head: ChainHead) -> None:
-        self._lost_numbers.update(item.n for item in self.outbox.lost(kid, service, head))
-
     def _find_missing_files(self, item: Item) -> tuple[str, ...]:
-        """Return the cited files that the server lacks, if *item* was resent. The outbox has no files to resend."""
-        if item.n not in self._lost_numbers or item.state is not State.RECORDED:
+        """Return the cited files that the server lacks for a resent *item*. The outbox has no files to resend."""
+        if item.state is not State.RECORDED:
             return ()
         hashes = dict.fromkeys(cited["sha256"] for cited in citations_in(item.data))
         try:
@@ -432,7 +431,7 @@ class PublisherClient:
             log_head, kid, service
         ):
             self._confirmed_chains.clear()
-            self._mark_lost(kid, service, log_head)
+            self.outbox.lost(kid, service, log_head)
         elif self.fetch_receipt(known.hash) is None:
             raise ForkedError(kid, service, known, log_head)
 
@@ -517,6 +516,7 @@ class PublisherClient:
                     synced.add(service)
                     continue
                 run = [item for item in run if not self._store_receipt_if_logged(progress, item)]
+                run = self._cut_at_lost_event(progress, run)
                 if not run:
                     continue
                 versions = self._sign(run)
@@ -532,6 +532,18 @@ class PublisherClient:
         for item in self.outbox.stuck:
             progress.block_service(item.service, hold_of(item.answer or {}, retry=False))
         return progress
+
+    def _cut_at_lost_event(self, progress: _SendAttemptResult, run: list[Item]) -> list[Item]:
+        """Return the part of *run* to send now. A lost event goes alone, once those before it are decided."""
+        lost = self.outbox.lost_events()
+        before = list(takewhile(lambda item: not lost.get(item.n), run))
+        if before or not run:
+            return before
+        hold = reason_to_hold(self, run[0], lost)
+        if hold is None:
+            return run[:1]
+        progress.block_service(run[0].service, hold)
+        return []
 
     def hold_for(self, error: DoorUnreachableError | DoorBusyError) -> Hold:
         """Return what a failed request means for the unsent events."""
@@ -686,10 +698,10 @@ class PublisherClient:
         if log_head.seq < known.seq and self._is_last_event_signed_by_this_outbox(
             log_head, kid, service
         ):
-            self._mark_lost(kid, service, log_head)
+            self.outbox.lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
             if known.seq and self.fetch_receipt(known.hash) is None:
-                self._mark_lost(kid, service, ChainHead())
+                self.outbox.lost(kid, service, ChainHead())
             self.outbox.adopt(kid, service, log_head)
         else:
             raise ForkedError(kid, service, known, log_head)

@@ -16,6 +16,8 @@ from thidua.signing import payload_of, sign
 from thidua.signing.trial import TRIAL_TYP
 
 if TYPE_CHECKING:
+    from datetime import datetime
+
     from thidua.client.door_client import Reply
     from thidua.client.outgoing import Outgoing
     from thidua.client.publisher_client import PublisherClient
@@ -67,7 +69,7 @@ def try_event(client: PublisherClient, event: Outgoing) -> Trial:
     if client.outbox.services:
         not_checked.append(_WAITING_EVENTS)
     try:
-        reply = _ask_server(client, event)
+        reply = rehearse(client, *client.outbox.event_to_send(event, client.now()))
     except (DoorBusyError, DoorUnreachableError) as error:
         hold = client.hold_for(error)
         if hold.signer_fault is None:
@@ -101,10 +103,9 @@ def _trial_of_repeat(receipt: dict[str, Any]) -> Trial:
     return replace(trial, reason=earlier_refusal_reason(receipt))
 
 
-def _ask_server(client: PublisherClient, event: Outgoing) -> Reply:
+def rehearse(client: PublisherClient, event: Outgoing, time: datetime) -> Reply:
     """Send the trial, and repeat it if another worker's event has moved the key's chain in the meantime."""
     service = CONTRACTS[event.type].service
-    event, time = client.outbox.event_to_send(event, client.now())
     for _ in range(_ATTEMPTS):
         head = client.door.head(client.publisher.kid, service)
         signer = replace(client.publisher, heads={service: head})

@@ -24,6 +24,7 @@ from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
 from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.signing.trial import TRIAL_TYP
 
 ORIGIN = "so.example.vn/p0"
 KEY = SigningKey.generate(Algorithm.EDDSA)
@@ -59,6 +60,7 @@ class PretendDoor(DoorClient):
         self.fault = fault
         self.never: set[str] = set()
         self.wrong: set[str] = set()
+        self.refusal = Code.DEADLINE_PASSED
         self.down: set[str] = set()
         self.log: list[tuple[str, str, str]] = []  # hash, kid, outcome
         self.chains: dict[tuple[str, str], list[str]] = {}
@@ -79,6 +81,12 @@ class PretendDoor(DoorClient):
         if fault == "lost":
             raise DoorUnreachableError(self.url, "reset")
         return replies
+
+    def rehearse(self, jws):
+        self._inject_fault()
+        if json.loads(parse_jws(jws, TRIAL_TYP).payload)["id"] in self.wrong:
+            return Reply(422, {**problem(self.refusal), "outcome": "refused"})
+        return Reply(200, {"outcome": "recorded", "hash": parse_jws(jws, TRIAL_TYP).hash})
 
     def head(self, kid: str, service: str) -> ChainHead:
         fault = self._inject_fault()
@@ -156,7 +164,7 @@ class PretendDoor(DoorClient):
     def _receipt(self, event_hash: str) -> Reply | None:
         for position, (logged_hash, _, outcome) in enumerate(self.log, 1):
             if logged_hash == event_hash:
-                code = problem(Code.DEADLINE_PASSED) if outcome == "refused" else {}
+                code = problem(self.refusal) if outcome == "refused" else {}
                 document = {"position": position, "outcome": outcome, "hash": logged_hash, **code}
                 return Reply(200 if outcome == "recorded" else 422, document)
         return None

@@ -24,6 +24,9 @@ def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
     class Answering(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["content-length"])).decode()
+            if "dry_run" in self.path:
+                reply = door.rehearse(body)
+                return self._respond(reply.status, reply.document)
             if not body.startswith("["):
                 [reply] = door.send_all([body])
                 return self._respond(reply.status, reply.document)

@@ -143,8 +143,8 @@ def _before_opening(
         "Nor can what a key signed be resent once it is revoked again (KEY_EXPIRED); its office enters that anew with another key.",
     )
     yield both(
-        "Đề nghị gửi lại phần bị mất. Trước hết, cán bộ mở Bàn làm việc bằng trình duyệt đã ký. Sau đó các phần mềm chạy thidua outbox flush: cơ quan chủ trì, Cụm trưởng, các đơn vị. Việc nào bị từ chối thì nhập lại; chưa xong thì kết quả trên trang chưa đúng.",
-        "Have the lost events resent. First, staff open the desk in the browser that signed. Then programs run thidua outbox flush: the authority's, the chairs', the units'. What is refused must be entered again; until then, the site's results are incomplete.",
+        "Đề nghị gửi lại phần bị mất. Trước hết, cán bộ mở Bàn làm việc bằng trình duyệt đã ký. Sau đó các phần mềm chạy thidua outbox flush: cơ quan chủ trì, Cụm trưởng, các đơn vị. Lặp lại đến khi không còn việc nào chờ. Việc nào bị từ chối thì nhập lại; chưa xong thì kết quả trên trang chưa đúng.",
+        "Have the lost events resent. First, staff open the desk in the browser that signed. Then programs run thidua outbox flush: the authority's, the chairs', the units'. Repeat this until no event waits. What is refused must be entered again; until then, the site's results are incomplete.",
     )
 
 

@@ -1,0 +1,113 @@
+"""After a restore, an outbox resends each lost event only when that gives the result which it had."""
+
+import pytest
+
+from tests.shared.publishing.pretend import SUBJECT, PretendDoor, client, queue
+from thidua.client.lost_events import CLOSING_TYPE
+from thidua.refusals import Code
+from thidua_server.browser import script
+
+pytestmark = pytest.mark.slow
+
+CLOSING = "thidua.units.scoring-closed.v1"
+
+
+@pytest.fixture
+def door():
+    return PretendDoor()
+
+
+def lose(folder, door, *event_ids):
+    """Publish the events and lose them. Return the outbox's next process."""
+    sender = client(folder, door)
+    for event_id in event_ids:
+        if event_id == "closing":
+            sender.queue(CLOSING, SUBJECT, {}, event_id=event_id, check=False)
+        else:
+            queue(sender, "units", event_id)
+    sender.flush()
+    door.forget(0)
+    return client(folder, door)
+
+
+def test_a_lost_event_waits_until_the_log_would_accept_it(tmp_path, door):
+    sender = lose(tmp_path, door, "a", "b", "c")
+    door.wrong = {"b"}
+    assert sender.flush().held == {"units": "AWAITS_LOST_EVENTS"}
+    assert door.recorded("units") == ["a"]
+
+    door.wrong = set()
+    assert [item.id for item in client(tmp_path, door).flush().recorded] == ["b", "c"]
+
+
+def test_an_event_from_the_outage_that_depends_on_the_same_one_waits_too(tmp_path, door):
+    sender = lose(tmp_path, door, "a")
+    queue(sender, "units", "new")
+    door.wrong = {"a", "new"}
+    assert sender.flush().settled == ()
+
+    door.wrong = set()
+    assert [item.id for item in sender.flush().recorded] == ["a", "new"]
+
+
+def test_a_lost_event_does_not_delay_a_new_one_that_the_log_would_accept(tmp_path, door):
+    sender = lose(tmp_path, door, "a")
+    queue(sender, "units", "new")
+    door.wrong = {"a"}
+    outcomes = [(item.id, item.state) for item in sender.flush().settled]
+    assert outcomes == [("a", "refused"), ("new", "recorded")]
+
+
+@pytest.mark.parametrize("code", [Code.NEWER_IN_FORCE, Code.POSITION_LOST, Code.DUPLICATE_ID])
+def test_a_refusal_that_waiting_cannot_lift_holds_nothing_back(tmp_path, door, code):
+    sender = lose(tmp_path, door, "a", "b")
+    door.wrong = {"a"}
+    door.refusal = code
+    door.original_receipt = door.receipt
+    assert sender.flush().unsent == ()
+
+
+def test_a_lost_refusal_holds_nothing_back(tmp_path, door):
+    door.wrong = {"a"}
+    assert [item.id for item in lose(tmp_path, door, "a", "b").flush().recorded] == ["b"]
+
+
+def test_a_lost_closing_is_resent_only_on_request(tmp_path, door):
+    sender = lose(tmp_path, door, "a", "closing", "c")
+    queue(sender, "units", "new")
+    assert sender.flush().held == {"units": "RESEND_ON_REQUEST"}
+    assert door.recorded("units") == ["a"]
+
+    sender.outbox.release(2)
+    sender.flush()
+    assert door.recorded("units") == ["a", "closing", "c", "new"]
+
+
+def test_a_request_does_not_outlast_the_next_restore(tmp_path, door):
+    sender = lose(tmp_path, door, "closing")
+    sender.flush()
+    sender.outbox.release(1)
+    assert sender.flush().unsent == ()
+    door.forget(0)
+    assert sender.flush().held == {"units": "RESEND_ON_REQUEST"}
+
+
+def test_a_repeated_call_does_not_get_around_the_wait(tmp_path, door):
+    sender = lose(tmp_path, door, "a")
+    door.wrong = {"a"}
+    queue(sender, "units", "a")
+    assert sender.flush().held == {"units": "AWAITS_LOST_EVENTS"}
+
+
+def test_the_command_names_the_held_event_and_resends_it_on_request(desk):
+    assert desk.run("event", "send", desk.event(id="a")).code == 0
+    desk.door.forget(0)
+    desk.door.wrong = {"a"}
+    held = desk.run("outbox", "flush")
+    assert held.code == 7
+    assert "thidua outbox flush --resend 1" in held.err
+    assert desk.run("outbox", "flush", "--resend", "1").code == 3
+
+
+def test_the_desk_holds_the_same_closings():
+    assert f"/{CLOSING_TYPE.pattern}/" in script("lost_events.js").decode()
