@@ -197,6 +197,13 @@ class Outbox:
             query = f"{_SELECT_SIGNATURES} WHERE kid = ? AND service = ? LIMIT 1"
             return connection.execute(query, (kid, service)).fetchone() is not None
 
+    def has_continued(self, kid: str, service: str, head: ChainHead) -> bool:
+        """Return whether any event was ever signed as the next one after *head*."""
+        with self._store.reading() as connection:
+            query = f"{_SELECT_SIGNATURES} WHERE kid = ? AND service = ? AND seq = ? AND prev = ?"
+            values = (kid, service, head.seq + 1, head.hash)
+            return connection.execute(query, values).fetchone() is not None
+
     def after(self, kid: str, service: str, head: ChainHead) -> list[Item]:
         """
         Return the events that the outbox has marked as logged and that were signed after a given event.

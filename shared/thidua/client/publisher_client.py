@@ -427,9 +427,7 @@ class PublisherClient:
         known = self.outbox.head(kid, service)
         if not known.seq or (log_head := self.door.head(kid, service)) == known:
             return
-        if log_head.seq < known.seq and self._is_last_event_signed_by_this_outbox(
-            log_head, kid, service
-        ):
+        if log_head.seq < known.seq and self._is_part_of_own_chain(log_head, kid, service):
             self._confirmed_chains.clear()
             self.outbox.lost(kid, service, log_head)
         elif self.fetch_receipt(known.hash) is None:
@@ -695,9 +693,7 @@ class PublisherClient:
                 progress.settled.append(version.n)
             return
         self._confirmed_chains.clear()
-        if log_head.seq < known.seq and self._is_last_event_signed_by_this_outbox(
-            log_head, kid, service
-        ):
+        if log_head.seq < known.seq and self._is_part_of_own_chain(log_head, kid, service):
             self.outbox.lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
             if known.seq and self.fetch_receipt(known.hash) is None:
@@ -750,10 +746,6 @@ class PublisherClient:
             link = type(found)(version.seq - 1, version.prev)
         return links[::-1]
 
-    def _is_last_event_signed_by_this_outbox(
-        self, found: ChainHead, kid: str, service: str
-    ) -> bool:
-        version = self.outbox.version(found.hash)
-        if version is None:
-            return found.seq == 0
-        return (version.kid, version.service, version.seq) == (kid, service, found.seq)
+    def _is_part_of_own_chain(self, found: ChainHead, kid: str, service: str) -> bool:
+        """Return whether this outbox has continued from *found*, which an earlier outbox of the key may have signed."""
+        return found.seq == 0 or self.outbox.has_continued(kid, service, found)

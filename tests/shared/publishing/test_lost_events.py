@@ -99,6 +99,15 @@ def test_a_repeated_call_does_not_get_around_the_wait(tmp_path, door):
     assert sender.flush().held == {"units": "AWAITS_LOST_EVENTS"}
 
 
+def test_an_outbox_that_took_over_a_used_key_resends_its_first_event_too(tmp_path, door):
+    for event_id in ("old", "new"):
+        sender = client(tmp_path / event_id, door)
+        queue(sender, "units", event_id)
+        sender.flush()
+    door.forget(1)
+    assert [item.id for item in sender.flush().recorded] == ["new"]
+
+
 def test_the_command_names_the_held_event_and_resends_it_on_request(desk):
     assert desk.run("event", "send", desk.event(id="a")).code == 0
     desk.door.forget(0)
