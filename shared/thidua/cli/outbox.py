@@ -144,12 +144,22 @@ def flush_outbox(
         ),
     ] = False,
     resend: Annotated[
-        int | None,
+        str | None,
         typer.Option(
-            metavar="N",
+            metavar="ID",
             help=both(
-                "Gửi lại sự kiện số N, bị mất khi khôi phục sổ và đang được giữ lại.",
-                "Resend event N, which a restore has lost and which is held back.",
+                "Gửi lại sự kiện kết thúc hoặc phê duyệt này, bị mất khi khôi phục sổ, nếu sổ nhận được.",
+                "Resend this closing or approval, which a restore has lost, if the log would accept it.",
+            ),
+        ),
+    ] = None,
+    give_up: Annotated[
+        str | None,
+        typer.Option(
+            metavar="ID",
+            help=both(
+                "Gửi sự kiện bị mất này dù bị từ chối hẳn, để các sự kiện sau không phải chờ. Sau đó hãy gửi nội dung ấy với mã mới.",
+                "Send this lost event even if it is refused for good, so that later ones stop waiting. Then publish it under a new ID.",
             ),
         ),
     ] = None,
@@ -166,9 +176,9 @@ def flush_outbox(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     ).client(wait=wait)
     described = _describe_outbox(client.outbox, as_json=as_json)
+    client.requested = resend
+    client.given_up = give_up
     with closing(client.door):
-        if resend is not None:
-            client.outbox.release(resend)
         flushed = client.flush(patience=patience, adopt=adopt)
     items = sorted(
         {item.n: item for item in (*flushed.settled, *flushed.unsent)}.values(), key=lambda i: i.n

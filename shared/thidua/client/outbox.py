@@ -460,20 +460,10 @@ class Outbox:
         return lost_items
 
     def lost_events(self) -> dict[int, bool]:
-        """
-        Return the numbers of the events that the log has ever lost, and whether each may be held back.
-
-        That is false for an event that had been refused, and after :meth:`release`.
-        """
+        """Return the numbers of the events that the log has ever lost, and whether each had been recorded."""
         with self._store.reading() as connection:
-            query = "SELECT n, may_be_held FROM lost_events"
-            return {number: bool(may_be_held) for number, may_be_held in connection.execute(query)}
-
-    def release(self, number: int) -> None:
-        """Have a lost event resent in its turn, whatever its decision will be. Raise ``NotInOutboxError`` for a wrong number."""
-        with self._store.changing() as connection:
-            _load_item(connection, number)
-            connection.execute("UPDATE lost_events SET may_be_held = 0 WHERE n = ?", (number,))
+            rows = connection.execute("SELECT n, was_recorded FROM lost_events")
+            return {number: bool(was_recorded) for number, was_recorded in rows}
 
     def reopen(self, number: int) -> Item:
         """

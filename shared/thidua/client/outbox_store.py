@@ -48,7 +48,7 @@ CREATE TABLE IF NOT EXISTS receipts (jws TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS checkpoints (origin TEXT PRIMARY KEY, note TEXT NOT NULL);
 CREATE TABLE IF NOT EXISTS stalled_services (service TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS addresses (url TEXT, origin TEXT, PRIMARY KEY (url, origin));
-CREATE TABLE IF NOT EXISTS lost_events (n INTEGER PRIMARY KEY, may_be_held INTEGER NOT NULL);
+CREATE TABLE IF NOT EXISTS lost_events (n INTEGER PRIMARY KEY, was_recorded INTEGER NOT NULL);
 CREATE INDEX IF NOT EXISTS events_by_type ON events (subject, type);
 """
 """The tables and indexes that an outbox of an earlier release may lack. That release ignores them."""

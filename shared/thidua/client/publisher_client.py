@@ -195,6 +195,10 @@ class PublisherClient:
     """Whether a repeated event keeps its receipt while the log cannot be asked. A flush still finds a lost event."""
     is_redirected: bool = field(default=False, init=False, repr=False)
     """Whether the door's address overrides that of the settings to which the outbox belongs."""
+    requested: str | None = field(default=None, init=False, repr=False)
+    """The ID of a lost closing or approval that a person has asked to resend."""
+    given_up: str | None = field(default=None, init=False, repr=False)
+    """The ID of a lost event that is resent even if that gets it refused."""
     held_back: dict[str, Hold] = field(default_factory=dict, init=False, repr=False)
     """The reason for which the latest attempt left each service's events unsent."""
     find_successor: Callable[[Publisher], Publisher] | None = field(
@@ -537,7 +541,7 @@ class PublisherClient:
         before = list(takewhile(lambda item: not lost.get(item.n), run))
         if before or not run:
             return before
-        hold = reason_to_hold(self, run[0], lost)
+        hold = reason_to_hold(self, run[0])
         if hold is None:
             return run[:1]
         progress.block_service(run[0].service, hold)

@@ -4,8 +4,8 @@ import { Unanswered } from "./faults.js";
 import { UNKNOWN, byAge, outboxId, requestJson, update } from "./outbox.js";
 import { everything, keep } from "./store.js";
 
-/** The event types after which other offices' lost events would be refused. */
-const CLOSING_TYPE = /-(closed|concluded)\.v\d+$/;
+/** The event types that close or approve whatever the log has when they arrive. */
+const SETTLING_TYPE = /(-closed|-concluded|ranking-approved|scores-accepted)\.v\d+$/;
 /** The refusals that no other resent event can lift. */
 const FINAL_CODES = ["DUPLICATE_ID", "NEWER_IN_FORCE", "POSITION_LOST"];
 const WITHHOLDING = "text-withheld";
@@ -19,12 +19,12 @@ export const LOST = {
   detail_en: "It cannot be resent as it was signed.",
   fix_en: "Check the desk: unless somebody has submitted it again, enter and sign it again.",
 };
-const ENDS_A_STEP = {
+const ON_REQUEST = {
   code: "RESEND_ON_REQUEST",
-  title_vi: "Việc này kết thúc một bước của năm, nên không tự gửi lại",
-  fix_vi: "Chỉ gửi lại khi các đơn vị đã gửi lại xong phần thuộc bước đó.",
-  title_en: "This ends a step of the year, so it is not resent automatically",
-  fix_en: "Resend it only once the units have resent what belongs to that step.",
+  title_vi: "Việc này chốt số liệu đang có, nên không tự gửi lại",
+  fix_vi: "Chỉ gửi lại khi cơ quan chủ trì và các đơn vị đã gửi lại xong, và số liệu đúng như trước.",
+  title_en: "This settles the current figures, so it is not resent automatically",
+  fix_en: "Resend it only once the authority and the units have resent theirs, and the figures are as before.",
 };
 const AWAITS_OTHERS = {
   fix_vi: "Có thể một việc có trước chưa được gửi lại. Trang sẽ tự gửi khi sổ nhận được; gửi ngay thì bị từ chối.",
@@ -71,15 +71,14 @@ export const dismissLost = (origin, eventId) => update(outboxId(origin, eventId)
 export const resendLost = (origin, eventId) => update(outboxId(origin, eventId), { isRequested: true });
 
 export function awaitsRequest({ wasLost, isRequested, event }) {
-  return Boolean(wasLost) && !isRequested && CLOSING_TYPE.test(event.type);
+  return Boolean(wasLost) && !isRequested && SETTLING_TYPE.test(event.type);
 }
 
 /** Return the problem for which a lost event is not resent yet, or null. A refusal would be final. */
 export async function reasonToHold(item, isPatient) {
-  if (awaitsRequest(item)) return ENDS_A_STEP;
-  if (!isPatient || !item.wasLost || item.isRequested) return null;
-  const refusal = await refusalOf(item);
-  return refusal === null || FINAL_CODES.includes(refusal.code) ? null : { ...refusal, ...AWAITS_OTHERS };
+  const refusal = isPatient && item.wasLost && !item.isRequested ? await refusalOf(item) : null;
+  if (refusal === null) return awaitsRequest(item) ? ON_REQUEST : null;
+  return FINAL_CODES.includes(refusal.code) ? null : { ...refusal, ...AWAITS_OTHERS };
 }
 
 /**

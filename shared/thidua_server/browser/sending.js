@@ -94,7 +94,7 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
  * An event that a restore has lost and that could not be resent `isLost`. It is reported until `dismissLost` is called,
  * because it once counted, and nothing else says that it must be entered again.
  *
- * A lost event `isHeld` until `resendLost` is called if it closes something, or, with `isPatient`, while the log would refuse it.
+ * A lost event `isHeld` until `resendLost` is called if it closes or approves something, or, with `isPatient`, while the log would refuse it.
  * The key's later lost events for that service are held with it.
  */
 export async function settlePending({ door, origin }, signer = null, { isPatient = false } = {}) {

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.shared.publishing.pretend import SUBJECT, PretendDoor, client, queue
-from thidua.client.lost_events import CLOSING_TYPE
+from thidua.client.lost_events import SETTLING_TYPE
 from thidua.refusals import Code
 from thidua_server.browser import script
 
@@ -40,22 +40,14 @@ def test_a_lost_event_waits_until_the_log_would_accept_it(tmp_path, door):
     assert [item.id for item in client(tmp_path, door).flush().recorded] == ["b", "c"]
 
 
-def test_an_event_from_the_outage_that_depends_on_the_same_one_waits_too(tmp_path, door):
+def test_a_new_event_does_not_get_a_lost_one_refused(tmp_path, door):
     sender = lose(tmp_path, door, "a")
     queue(sender, "units", "new")
-    door.wrong = {"a", "new"}
+    door.wrong = {"a"}
     assert sender.flush().settled == ()
 
     door.wrong = set()
     assert [item.id for item in sender.flush().recorded] == ["a", "new"]
-
-
-def test_a_lost_event_does_not_delay_a_new_one_that_the_log_would_accept(tmp_path, door):
-    sender = lose(tmp_path, door, "a")
-    queue(sender, "units", "new")
-    door.wrong = {"a"}
-    outcomes = [(item.id, item.state) for item in sender.flush().settled]
-    assert outcomes == [("a", "refused"), ("new", "recorded")]
 
 
 @pytest.mark.parametrize("code", [Code.NEWER_IN_FORCE, Code.POSITION_LOST, Code.DUPLICATE_ID])
@@ -78,18 +70,27 @@ def test_a_lost_closing_is_resent_only_on_request(tmp_path, door):
     assert sender.flush().held == {"units": "RESEND_ON_REQUEST"}
     assert door.recorded("units") == ["a"]
 
-    sender.outbox.release(2)
+    sender.requested = "closing"
     sender.flush()
     assert door.recorded("units") == ["a", "closing", "c", "new"]
 
 
-def test_a_request_does_not_outlast_the_next_restore(tmp_path, door):
-    sender = lose(tmp_path, door, "closing")
-    sender.flush()
-    sender.outbox.release(1)
-    assert sender.flush().unsent == ()
+@pytest.mark.parametrize("name", ["ranking-approved", "scores-accepted"])
+def test_a_lost_approval_is_not_resent_onto_other_figures(tmp_path, door, name):
+    sender = client(tmp_path, door)
+    sender.publish(f"thidua.ballots.{name}.v1", SUBJECT, {"ranking": 1}, check=False)
     door.forget(0)
-    assert sender.flush().held == {"units": "RESEND_ON_REQUEST"}
+    assert sender.flush().held == {"ballots": "RESEND_ON_REQUEST"}
+
+
+def test_a_request_neither_gets_a_closing_refused_nor_outlasts_its_flush(tmp_path, door):
+    sender = lose(tmp_path, door, "closing")
+    door.wrong = {"closing"}
+    sender.requested = "closing"
+    assert sender.flush().held == {"units": "AWAITS_LOST_EVENTS"}
+
+    door.wrong = set()
+    assert client(tmp_path, door).flush().held == {"units": "RESEND_ON_REQUEST"}
 
 
 def test_a_repeated_call_does_not_get_around_the_wait(tmp_path, door):
@@ -108,15 +109,23 @@ def test_an_outbox_that_took_over_a_used_key_resends_its_first_event_too(tmp_pat
     assert [item.id for item in sender.flush().recorded] == ["new"]
 
 
-def test_the_command_names_the_held_event_and_resends_it_on_request(desk):
+def test_the_command_says_why_an_event_waits_and_gives_it_up_on_request(desk):
     assert desk.run("event", "send", desk.event(id="a")).code == 0
     desk.door.forget(0)
     desk.door.wrong = {"a"}
-    held = desk.run("outbox", "flush")
+    held = desk.run("outbox", "flush", "--resend", "a")
     assert held.code == 7
-    assert "thidua outbox flush --resend 1" in held.err
-    assert desk.run("outbox", "flush", "--resend", "1").code == 3
+    assert "would not accept it yet (DEADLINE_PASSED" in held.err
+    assert desk.run("outbox", "flush", "--give-up", "a").code == 3
+
+
+def test_the_command_names_the_request_that_resends_a_closing(desk):
+    closing = desk.event(id="b", type=CLOSING, data={})
+    assert desk.run("event", "send", closing).code == 0
+    desk.door.forget(0)
+    assert "thidua outbox flush --resend b" in desk.run("outbox", "flush").err
+    assert desk.run("outbox", "flush", "--resend", "b").code == 0
 
 
 def test_the_desk_holds_the_same_closings():
-    assert f"/{CLOSING_TYPE.pattern}/" in script("lost_events.js").decode()
+    assert f"/{SETTLING_TYPE.pattern}/" in script("lost_events.js").decode()

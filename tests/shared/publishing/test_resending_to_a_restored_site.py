@@ -63,11 +63,12 @@ def test_no_lost_event_is_refused_although_the_chair_flushes_before_a_unit(tmp_p
         chair = offices["SOA"]
         early = offices["SOB"].flush()
         assert (early.uncompared, early.held) == ({}, {"units": "AWAITS_LOST_EVENTS"})
-        assert chair.flush().held == {"units": "RESEND_ON_REQUEST"}
+        assert chair.flush().held == {"units": "AWAITS_LOST_EVENTS"}
         for unit in ("SOC", "SOB"):
             assert offices[unit].flush(patience=60).unsent == ()
+        assert chair.flush().held == {"units": "RESEND_ON_REQUEST"}
         [closing_event] = chair.outbox.unsent
-        chair.outbox.release(closing_event.n)
+        chair.requested = closing_event.id
         chair.flush(patience=60)
 
     states = [item.state for sender in offices.values() for item in sender.outbox.items]
