@@ -45,7 +45,7 @@ def test_two_officers_rulebooks_in_the_other_order_change_the_ranking(year, audi
 
     assert recorded(operator, "ranking-consolidated")[-1]["rows"][0]["unit"] == "LCH"
     assert kind == DIFFERS
-    assert "The result “ranking consolidated”" in text
+    assert "The result “ranking consolidated” (BVHTTDL/BGPB/2020, version 1)" in text
     assert "Lào Cai: rank would have been 1, but is 2" in text
 
 

@@ -158,6 +158,9 @@ def _describe_result(names: Mapping[str, str], difference: OtherResult) -> str:
     assert event is not None  # noqa: S101 - one of the histories has it
     about = filter(None, map(vars(event.data).get, ("ballot", "title", "name", "unit")))
     details = join(", ", [event.subject, *(format_value(names, one) for one in about)])
+    # A later version may have put the result right.
+    if (version := vars(event.data).get("version")) is not None:
+        details = join(", ", [details, both(f"bản {version}", f"version {version}")])
     values = _describe_fields(names, event, fields)
     if would is None:
         values = both("lẽ ra không có, nay có", "the log has it, but would not have")
