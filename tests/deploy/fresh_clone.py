@@ -128,7 +128,7 @@ def _prove_advice(stack: Stack, steps: Steps, admin: Callable[..., str]) -> None
         require("A second installation" in refusal, refusal)
         stack.as_root("rm secrets/founding/keys/root.pem")
         refusal = admin("log", "invite")
-        require("from your copy of the keys" in refusal and "keygen" not in refusal, refusal)
+        require("Add --root-key" in refusal and "keygen" not in refusal, refusal)
     with steps.step("a stopped installation does not ask to be set up"):
         admin("compose", "stop", "door", "web")
         page = _get(stack.pages_url).text
