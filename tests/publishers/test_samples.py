@@ -60,7 +60,7 @@ def test_a_sample_says_in_vietnamese_why_an_event_was_refused(
     done = running.run(sample, f"{sample.name}-twice")
     assert done.returncode == 3, done.stdout + done.stderr
     assert "BỊ TỪ CHỐI" in done.stdout
-    assert "ALREADY_DONE" in done.stdout or "Cách sửa: Không cần gửi lại" in done.stdout
+    assert "ALREADY_DONE" in done.stdout or "thì không cần gửi lại" in done.stdout
     assert running.position(done)
     after = running.run(sample, f"{sample.name}-after")
     assert after.returncode == 0, after.stdout + after.stderr
