@@ -130,6 +130,8 @@ def restates_record(ledger: Ledger, task: Task) -> bool:
         return True
     if isinstance(data, u.CrossCheckPlanned):
         return ledger.cross_check_plan_and_teams(task.offer.subject)[0] is not None
+    if isinstance(data, b.HandsRecorded):
+        return data.reason is not None
     if isinstance(data, u.ScoreSheetSubmittedV3):
         return bool(units.unit_points(ledger.units, task.offer.subject, data.unit).self_score)
     return isinstance(data, _RESTATING_EVENTS) and not task.offer.is_required

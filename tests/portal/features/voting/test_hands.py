@@ -83,3 +83,15 @@ def test_the_conference_is_told_that_lots_decide_where_the_rulebook_says_so(
 ) -> None:
     text = text_of(desk, f"/ban-lam-viec/PTO/hoi-nghi/{desk.cycle}")
     assert "Bằng phiếu và đồng hạng: phân định bằng bốc thăm." in text
+
+
+def test_recording_the_hands_anew_starts_from_the_recorded_ones(tmp_path):
+    year = with_rules(read_scenario(TIE_FOR_ONE_PLACE), by_hands=["co-bo"])
+    with PlayedDesk(tmp_path, year, second_round) as held:
+        first = b.HandsRecorded(ballot="co-2", voters=TWO, yes={"LCI": TWO})
+        held.decides(first, held.cycle, AT, "PTO")
+        conference = httpx.get(held.url(f"/ban-lam-viec/PTO/hoi-nghi/{held.cycle}"), timeout=60)
+        path = re.search(r"/ban-lam-viec/PTO/hands-recorded\.\w+", conference.text)[0]
+        form = httpx.get(held.url(path), timeout=60).text
+    ticked = re.findall(r'name="([\w/]+)"\s+value="(\w+)"\s+checked', form)
+    assert ticked == [(name, unit) for name in ("voters", "yes/LCI") for unit in TWO]
