@@ -33,6 +33,9 @@ def on_paper(desk: PlayedDesk, people: dict[str, Seated]) -> None:
     """The counting board hands out slips, counts twice, and signs."""
     chair, one, other = (people[unit] for unit in UNITS)
     chair.click("Bầu ban kiểm phiếu")
+    for place, unit in enumerate(("SOB", "SOC", "SOA")):
+        chair.page.locator(f'[name="members/{place}/unit"]').select_option(unit)
+    chair.ticks("members/0/head", "yes")
     chair.signs()
     opens(chair, "paper")
     one.click(one.first)
