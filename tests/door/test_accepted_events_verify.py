@@ -274,3 +274,28 @@ async def test_after_a_clock_correction_no_event_arrives_before_the_time_that_it
 
         assert await log.send(next(rest)) == "recorded"
         assert await log.failed_checks() == []
+
+
+@pytest.mark.parametrize("is_restarted", [False, True])
+async def test_a_second_clock_correction_does_not_stop_a_service_that_was_idle_since_the_first(
+    is_restarted, redis_url, tmp_path
+):
+    founding = founding_of(tmp_path, REAL, max(CHANGES))
+    mischief = Mischief(Random(0), founding, CYCLE)
+    async with stepped_log(founding, redis_url, tmp_path / "archive") as log:
+        rest = await play_until(u.ClusterFormed.TYPE, log, mischief)
+        correction = mischief.by_authority(u.ClockCorrected.TYPE, {"reason": "Pin hỏng"})
+        malformed = correction._replace(type=p.PledgeSigned.TYPE, subject=CYCLE, data={})
+        log.log.now_ms = to_ms(mischief.now) + MONTH_MS
+        assert await log.send(malformed) == "SCHEMA_INVALID"
+        assert await log.send(correction) == "recorded"
+        log.log.now_ms = to_ms(mischief.now)
+        assert await log.send(next(rest)) == "recorded"
+        log.log.now_ms = to_ms(mischief.now) + 3 * MONTH_MS
+        assert await log.send(correction) == "recorded"
+        if is_restarted:
+            await log.restart_services()
+        log.log.now_ms = to_ms(mischief.now)
+
+        assert await log.send(malformed) == "SCHEMA_INVALID"
+        assert await log.failed_checks() == []

@@ -61,6 +61,7 @@ class AppendRequest:
     - ``chains``: the last event of each signing key, before and after the append.
     - ``traces``: the ``traceparent`` for the log's consumers, by entry number.
     - ``clock``: for each service, the time from which arrivals continue after a clock correction.
+    - ``clock_floors``: for each service that the correction does not reset, the time below which none may arrive.
     - ``unused_ids``: the id keys of refused events, which must be unused and remain so.
     """
 
@@ -74,6 +75,7 @@ class AppendRequest:
     answers: Sequence[UnloggedAnswer] = ()
     traces: Mapping[int, str] = field(default_factory=dict)
     clock: Mapping[str, int] = field(default_factory=dict)
+    clock_floors: Mapping[str, int] = field(default_factory=dict)
     unused_ids: Sequence[str] = ()
 
 

@@ -10,6 +10,7 @@
 --      n, n x (publisher, event hash, answer),
 --      n, n x (number of the entry, traceparent): kept outside the log in a ring buffer of 4096,
 --      n, n x (service, ms): the time from which its arrivals continue after a clock correction,
+--      n, n x (service, ms): the time that its arrivals must have reached after that correction,
 --      further id keys that must be unused, each ended by a line feed
 -- The step is '' for a log without a commit point. Otherwise it is one of:
 --      'check': only check the preconditions, before the caller commits the batch,
@@ -132,6 +133,13 @@ n = tonumber(ARGV[at]); at = at + 1
 local corrected_at = at + 2 * n
 for i = 1, tonumber(ARGV[corrected_at]) do
   redis.call('HSET', prefix .. 'clock', ARGV[corrected_at + 2 * i - 1], ARGV[corrected_at + 2 * i])
+end
+local floors_at = corrected_at + 2 * tonumber(ARGV[corrected_at]) + 1
+for i = 1, tonumber(ARGV[floors_at]) do
+  local other, floor = ARGV[floors_at + 2 * i - 1], ARGV[floors_at + 2 * i]
+  if tonumber(redis.call('HGET', prefix .. 'clock', other) or '-1') < tonumber(floor) then
+    redis.call('HSET', prefix .. 'clock', other, floor)
+  end
 end
 -- Traces are written last and errors are ignored, because an older ACL may forbid the write.
 for i = 1, n do

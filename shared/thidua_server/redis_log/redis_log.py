@@ -462,9 +462,10 @@ def _build_append_script_arguments(
     arguments.append(len(request.traces))
     for number, trace in request.traces.items():
         arguments += (number, trace)
-    arguments.append(len(request.clock))
-    for service, ms in request.clock.items():
-        arguments += (service, ms)
+    for times in (request.clock, request.clock_floors):
+        arguments.append(len(times))
+        for service, ms in times.items():
+            arguments += (service, ms)
     arguments.append("".join(f"{id_key}\n" for id_key in request.unused_ids))
     return arguments
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 import asyncio
 import gc
 import json
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, nullcontext
 from functools import partial
 from itertools import dropwhile
@@ -515,6 +515,7 @@ class DecisionLoop[S]:
             )
             for kid, links in batch.links.items()
         }
+        clock = self._clock_corrections(batch)
         return AppendRequest(
             service=service,
             expected_offset=self.offset,
@@ -532,7 +533,8 @@ class DecisionLoop[S]:
                 for answer in batch.answers
             ],
             traces=traces,
-            clock=self._clock_corrections(batch),
+            clock=clock,
+            clock_floors=self._clock_floors(clock) if clock else {},
             unused_ids=batch.unused_ids,
         )
 
@@ -551,6 +553,15 @@ class DecisionLoop[S]:
         earliest = self.state.arrivals.after_correction(right_ms, wrong_ms, SERVICES)
         # A service may yet log an entry at the wrong time, as this batch does, and can then go back only to the right one.
         return {service: max(least, right_ms) for service, least in earliest.items()}
+
+    def _clock_floors(self, reset: Container[str]) -> dict[str, int]:
+        """
+        Return the latest arrival of each service that a clock correction does not reset.
+
+        A correction cancels the previous one, which may have set back the inbox of a service that has been idle since.
+        """
+        last = self.state.arrivals.last
+        return {service: last[service] for service in last if service not in reset}
 
     async def _apply_appended_batch(self, batch: DecidedBatch[S], first: int) -> None:
         """Apply an appended batch to the state, after reading any entries that other services wrote before it."""
