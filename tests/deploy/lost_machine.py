@@ -105,7 +105,7 @@ def prove_lost_machine(stack: Stack, steps: Steps) -> None:
         cleanup.callback(s3.stop)
         with steps.step("a single machine with a year and a file"), ThreadPoolExecutor(1) as pool:
             started = pool.submit(s3.start)
-            acknowledged = Acknowledged(start_year(stack, access=""))
+            acknowledged = Acknowledged(start_year(stack, access="public"))
             acknowledged.register_unit(stack)
             acknowledged.upload_file(stack)
             started.result()
