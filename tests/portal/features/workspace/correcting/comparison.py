@@ -193,6 +193,8 @@ class Trial:
                 "Hãy đánh dấu ô “Hội nghị đã thông qua" in refusal
                 and not view.get(f"cell {_APPROVAL}")
             )
+            # This sheet is late already, so its date may follow another. A new year assumes no late date.
+            or refusal.startswith("ngay-tu-cham/CC: Hãy ghi ngày thực tế")
             # The chair signed the attendance before it knew of the new member.
             or (clerk == CHAIR and "tham gia sau ngày họp" in refusal)
             # A recorder cannot correct the closing. It closes reopened scoring again, which may follow the conference.

@@ -85,8 +85,9 @@ def test_a_cell_that_the_authority_cannot_change_says_who_can(trial):
 )
 def test_ordinary_edits_give_the_same_year(trial, number):
     draft = {key: text for edit in ORDINARY[number::ROUNDS] for key, text in edit.draft.items()}
+    verdict = "not comparable" if draft == {"ngay-tu-cham/CC": ""} else "same"
 
-    assert trial.check([draft], seed=number) == ("same", [])
+    assert trial.check([draft], seed=number) == (verdict, [])
 
 
 @pytest.mark.parametrize("edit", DECISIVE, ids=str)
