@@ -496,7 +496,7 @@ COMMANDS = {
     "key rotate": "--alg --authority --json --key-file --kid --new-kid --origin --outbox --source --url --wait",
     "keygen": "--alg --kid --origin --owner",
     "outbox drop": "--confirm --json --origin --outbox --source",
-    "outbox flush": "--adopt --json --key-file --kid --origin --outbox --patience --source --url --wait",
+    "outbox flush": "--adopt --give-up --json --key-file --kid --origin --outbox --patience --resend --source --url --wait",
     "outbox list": "--all --json --origin --outbox --source",
     "package import": "--dry-run --json --publisher-key --url --wait",
     "package make": "--json --key-file --kid --origin --outbox --source",

@@ -169,6 +169,7 @@ def test_a_server_without_trials_gets_no_real_event(desk):
         return [Reply(400, problem(thidua.Code.HEADER_INVALID))]
 
     desk.door.send_all = reject
+    desk.door.rehearse = lambda token: reject([token])[0]
     done = desk.run("event", "send", desk.event(), "--dry-run")
     assert done.code == 9
     assert "only validated locally" in done.out
