@@ -20,6 +20,7 @@ from tests.portal.features.workspace.correcting.finished_year import CHAIR, RECO
 from tests.portal.features.workspace.office import (
     ANSWERS,
     CYCLE,
+    KEEPS_VERSION,
     LAST_YEAR,
     Office,
     cluster_events,
@@ -119,7 +120,8 @@ class Cluster:
     def sign(self, office, draft, stop_after=None):
         """Sign a draft. With *stop_after*, the batch is interrupted after that share of its events, and resumed."""
         planned, answer = self.plan(office, draft)
-        if asked := {key: text for key, text in _MISTYPED.items() if key in planned.year.cells}:
+        answers = _MISTYPED | KEEPS_VERSION
+        if asked := {key: text for key, text in answers.items() if key in planned.year.cells}:
             planned, answer = self.plan(office, draft | asked)
         if answer["events"] is None:
             raise RefusedError(planned)
