@@ -105,7 +105,9 @@ def repair(served, sealed):
 @pytest.mark.long  # The same repair as in the next test, which CI runs.
 def test_a_sandbox_goes_on_after_an_entry_dated_before_its_founding(tmp_path):
     with Served(tmp_path, "thidua-data") as served:
-        served.start(*identity("sandbox/thu"), THIDUA_FOUNDED_AT="2021-01-01T00:00:00Z")
+        served.start(
+            *identity("sandbox/thu"), "--access", "public", THIDUA_FOUNDED_AT="2021-01-01T00:00:00Z"
+        )
         early = parse_instant("2020-01-02T01:30:00.000Z")
         jws = signed_by_root(served, units.CycleOpened.TYPE, CYCLE, {"basis": "TT 07"}, early)
         raw = write_recorded(to_ms(early), f"units/{NEWEST}", jws)
