@@ -13,6 +13,7 @@ from tests.portal.features.workspace.correcting.cluster import Cluster, RefusedE
 from tests.portal.features.workspace.correcting.filed_papers import FilingCabinet
 from tests.portal.features.workspace.correcting.finished_year import (
     CHAIR,
+    DOSSIER_DAYS,
     OPENING,
     RECORDER,
     SET_UP,
@@ -103,6 +104,8 @@ class Trial:
 
     def __init__(self, folder, clerk=AUTHORITY, version=NEWEST, *, is_closed=False):
         self.values = VALUES | ({"nam/ket-thuc": "yes"} if is_closed else {})
+        if clerk == CHAIR:
+            self.values |= DOSSIER_DAYS
         self.empty = Cluster(folder / "empty", clerk)
         self.year = Cluster(folder / "year", clerk, version)
         self.lacks = (

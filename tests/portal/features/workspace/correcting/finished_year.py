@@ -153,3 +153,5 @@ YEAR_END = {
     },
 }
 VALUES = SET_UP | OPENING | YEAR_END
+DOSSIER_DAYS = {f"ho-so/{unit}/ngay": day("8/12") for unit in ("BB", "CC", "DD")}
+"""What the chair types too. Its own submission bears today's date, which the dossiers do not follow because it is late."""
