@@ -30,7 +30,7 @@ from thidua.language import both, concat, join
 from thidua.signing import MAX_TOKEN_BYTES, parse_jws, sign
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterator
     from datetime import datetime
     from pathlib import Path
 
@@ -91,12 +91,12 @@ class EmptyPackageError(RejectError):
     """The outbox has no unsent events to package."""
 
     remedy = both(
-        "Không có gì phải gói; chưa ghi tệp nào.",
-        "There is nothing to package; no file was written.",
+        "Chưa ghi tệp nào. Nếu còn sự kiện bị giữ lại, lệnh sau cho biết lý do: thidua outbox flush",
+        "No file was written. If events are held back, this command says why: thidua outbox flush",
     )
 
     def __init__(self) -> None:
-        super().__init__(both("hộp gửi không có sự kiện nào chưa gửi", "nothing is unsent"))
+        super().__init__(both("hộp gửi không có sự kiện nào để gói", "there is nothing to package"))
 
 
 class PackageFaultsError(RejectError):
@@ -143,7 +143,7 @@ def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datet
     """
     with outbox.sending():
         signed = []
-        for run in _signable_events_by_service(outbox.unsent):
+        for run in _signable_events_by_service(outbox):
             signed += outbox.sign(run, publisher)
         signed.sort(key=lambda version: version.n)
         if not signed:
@@ -182,14 +182,19 @@ def make_package(path: Path, outbox: Outbox, publisher: Publisher, *, now: datet
     return manifest
 
 
-def _signable_events_by_service(unsent: Sequence[Item]) -> list[list[Item]]:
-    """Group the unsent events by service for signing, omitting a permanently rejected event and all that follow it."""
+def _signable_events_by_service(outbox: Outbox) -> list[list[Item]]:
+    """
+    Group the unsent events by service for signing, omitting a rejected or lost event and all that follow it.
+
+    Only a flush can tell whether an event that a restore has lost may be resent yet.
+    """
     runs: dict[str, list[Item]] = {}
-    stuck: set[str] = set()
-    for item in unsent:
-        if item.state is State.STUCK:
-            stuck.add(item.service)
-        if item.service not in stuck:
+    lost = outbox.lost_events()
+    blocked: set[str] = set()
+    for item in outbox.unsent:
+        if item.state is State.STUCK or lost.get(item.n):
+            blocked.add(item.service)
+        if item.service not in blocked:
             runs.setdefault(item.service, []).append(item)
     return list(runs.values())
 

@@ -4,6 +4,7 @@ import pytest
 
 from tests.shared.publishing.pretend import SUBJECT, PretendDoor, client, queue
 from thidua.client.lost_events import SETTLING_TYPE
+from thidua.client.packages import make_package
 from thidua.refusals import Code
 from thidua_server.browser import script
 
@@ -73,6 +74,17 @@ def test_a_lost_closing_is_resent_only_on_request(tmp_path, door):
     sender.requested = "closing"
     sender.flush()
     assert door.recorded("units") == ["a", "closing", "c", "new"]
+
+
+def test_a_package_leaves_out_a_held_event_and_those_behind_it(tmp_path, door):
+    sender = lose(tmp_path, door, "closing")
+    sender.flush()
+    queue(sender, "units", "behind")
+    queue(sender, "pledges", "free")
+
+    manifest = make_package(tmp_path / "a.zip", sender.outbox, sender.publisher, now=sender.now())
+
+    assert [event.id for event in manifest.events] == ["free"]
 
 
 @pytest.mark.parametrize("name", ["ranking-approved", "scores-accepted"])
