@@ -1,6 +1,7 @@
 """From judge version 12, an event that waited does not replace a value that another key signed after it."""
 
-from datetime import date
+from datetime import date, timedelta
+from decimal import Decimal
 
 import pytest
 
@@ -10,6 +11,7 @@ from tests.support.story import local
 from tests.units import scenarios as units
 from tests.units import year_2020 as year
 from tests.units.periods import by_quarters
+from tests.units.scoring import years as scoring
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts import upcast
@@ -24,9 +26,10 @@ REPORT = u.ReportSubmittedV3(unit="LCA", kind="yearly", summary="Báo cáo")
 TAKE_BACK = u.ReportWithdrawn(unit="LCA", kind="yearly", reason="Gửi nhầm")
 
 
-def deliver(story, data, signed, at=DELIVERY, kid="LCA/program", **attributes):
+def deliver(story, data, signed, at=DELIVERY, kid="LCA/program", source=LCA, **attributes):
     """Decide an event that was *signed* at another time than it arrives, and return its refusal, if any."""
-    event = story.event(at, LCA, data)._replace(time=local(signed), kid=kid, **attributes)
+    time = local(signed) if isinstance(signed, str) else signed
+    event = story.event(at, source, data)._replace(time=time, kid=kid, **attributes)
     judgement = story.judge.judge(event, story.fold.view(), event.rx)
     if isinstance(judgement, Recorded):
         story._record_event(event)
@@ -153,6 +156,34 @@ def test_another_refusal_comes_first_because_signing_anew_would_not_help():
     assert (
         deliver(story, REPORT, "2020-01-01 09:00", at="2020-11-20 09:00").code is Code.STATE_FORBIDS
     )
+
+
+AGREED = scoring.agreed("SLA")
+BONUS = u.PointsAdjusted(
+    unit="SLA", adjustment="sang-kien", kind="bonus", points=Decimal(1), reason="Sáng kiến"
+)
+ATTENDANCE = conference.attendance(year.UNITS)
+OFFICERS_CHANGES = {
+    "corrected score": (lambda: scoring.ruled(agreed_scores=True), AGREED, AGREED, "Sửa số liệu"),
+    "withdrawn score": (lambda: scoring.ruled(agreed_scores=True), AGREED, withdrawal(AGREED), None),
+    "bonus": (units.scored, BONUS, BONUS.model_copy(update={"points": Decimal(2)}), None),
+    "attendance": (conference.ready, ATTENDANCE, ATTENDANCE, None),
+    "corrected attendance": (conference.ready, ATTENDANCE, ATTENDANCE, "Ghi nhầm"),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", OFFICERS_CHANGES)
+def test_an_officers_older_change_does_not_replace_the_newer_value(name):
+    start, data, sent, correction = OFFICERS_CHANGES[name]
+    story = start()
+    older, newer, later = (story.events[-1].rx + timedelta(minutes=n) for n in (1, 2, 3))
+
+    def deliver_as_chair(data, signed, kid, correction=None):
+        return deliver(story, data, signed, later, kid, year.CHAIR, correction=correction)
+
+    assert deliver_as_chair(data, newer, "LCH/clerk") is None
+    assert deliver_as_chair(sent, older, "LCH/program", correction).code is Code.NEWER_IN_FORCE
+    assert deliver_as_chair(sent, later, "LCH/program", correction) is None
 
 
 BEFORE_VOTE, VOTE, AFTER_VOTE = (f"2020-11-21 10:{minute}" for minute in (10, 20, 30))

@@ -46,6 +46,7 @@ from thidua.deciding import (
 )
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.late_deliveries import unless_overtaken
 from thidua.deciding.offers import NOTHING, Offer, hypothetical_event
 from thidua.deciding.registry import Registry, heirs, roles_held
 from thidua.deciding.rule_versions import (
@@ -120,6 +121,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         roles -= {Role.PRESIDING}
     context = replace(context, roles=roles)
     judgement = _check_publisher(context) or _decide_by_topic(context)
+    judgement = unless_overtaken(judgement, event, frame.recording.steps, version)
     if isinstance(judgement, Recorded):
         return judgement
     presiding = _presiding_unit(event, cycle)

@@ -587,8 +587,8 @@ CHANGES: Final[Mapping[int, tuple[Bilingual, ...]]] = {
             "When an election's day is corrected, its winner holds the office from the corrected day (officer-election-redated).",
         ),
         Bilingual(
-            "Báo cáo, bảng tự chấm, kết quả chỉ tiêu hoặc phiếu biểu quyết ký trước nhưng đến muộn không thay được, cũng không rút được bản mới hơn do khóa khác gửi.",
-            "A report, self-score, target result or roll-call vote that arrives late cannot replace or withdraw a newer one that another key sent.",
+            "Sự kiện của năm thi đua (như báo cáo, điểm đính chính, phiếu biểu quyết) ký trước nhưng đến muộn không thay được, cũng không rút được bản mới hơn do khóa khác gửi.",
+            "A year's event that arrives late, such as a report, a corrected score or a roll-call vote, cannot replace or withdraw a newer one that another key sent.",
         ),
         Bilingual(
             "Khi mở cuộc biểu quyết về danh hiệu mà bảng xếp hạng chưa được thông qua, thông báo từ chối nêu bước cần làm.",

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from thidua.clock import format_ms, to_ms
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.deciding.judge import Recorded, Refused
 from thidua.deciding.rule_versions import LATE_DELIVERY_REFUSED_SINCE
 from thidua.deciding.steps import removed_key, step_key
@@ -24,7 +25,11 @@ REPLACEABLE: Final[tuple[type[EventData], ...]] = (
     p.TargetResultReportedV2,
 )
 """The submissions that a unit's program and its clerks may each send, and of which only one is in force."""
-_WORDS: Final = frozenset(kind.word() for kind in REPLACEABLE)
+_REPLACED_WHEN_SENT_AGAIN: Final = frozenset(REPLACEABLE) | {
+    kind
+    for kind, remedy in REMEDIES.items()
+    if isinstance(remedy, Remedy) and remedy.correctable and kind in remedy.superseded_by
+}
 
 
 def check_not_overtaken(event: Event, in_force: Signing | None, version: int) -> Refused | None:
@@ -41,15 +46,25 @@ def check_not_overtaken(event: Event, in_force: Signing | None, version: int) ->
 
 def unless_overtaken(judgement: Judgement, event: Event, steps: Steps, version: int) -> Judgement:
     """
-    Return *judgement*, or a refusal if it would let *event* change a newer submission among the *steps*.
+    Return *judgement*, or a refusal if it would let *event* replace or withdraw a newer one of the *steps*.
 
     This comes last, because signing anew does not help against another refusal.
     """
-    if not isinstance(judgement, Recorded):
+    if not isinstance(judgement, Recorded) or not _supersedes(event):
         return judgement
     word, fields = removed_key(event.data) or step_key(event.data)
     if word == u.ReportWithdrawn.word():
         # Undoing a report's withdrawal replaces the report that the withdrawal had restored.
         word = u.ReportSubmittedV3.word()
-    step = steps.get((word, fields)) if word in _WORDS else None
+    step = steps.get((word, fields))
     return check_not_overtaken(event, step and step.signing, version) or judgement
+
+
+def _supersedes(event: Event) -> bool:
+    """Return whether *event* takes its item's earlier version out of force, instead of adding to it."""
+    data = event.data
+    return (
+        event.correction is not None
+        or removed_key(data) is not None
+        or type(data) in _REPLACED_WHEN_SENT_AGAIN
+    )
