@@ -17,11 +17,6 @@ from tests.support.clock import real_now
 from tests.support.waiting import wait_until
 from thidua.clock import to_ms
 
-OPEN_SESSION = """async ([origin, root]) => {
-  const key = await (await import("/ban-lam-viec/tep/keys.js")).openStoredKey(root);
-  await (await import("/ban-lam-viec/tep/session.js")).renewSession(origin, key);
-}"""
-
 
 class Site(OpenDesk):
     members_only = True
@@ -64,6 +59,7 @@ def sign_in(page, office):
     page.goto(site.url("/dang-nhap"))
     root = site.founding.root.verifying_key.spki
     open_key(page, root, office.signer.key, office.signer.kid, office.signer.source)
-    page.evaluate(OPEN_SESSION, [ORIGIN, root])
-    # The sign-in page may move on by itself. The tab stays, because it holds the sign-in.
+    # The sign-in page moves on by itself, and would otherwise interrupt the next navigation.
+    page.wait_for_url("**/ban-lam-viec/**")
+    # The tab stays, because it holds the sign-in.
     page.goto("about:blank")
