@@ -7,6 +7,7 @@ from functools import cached_property
 from itertools import chain
 from typing import TYPE_CHECKING, Final
 
+from services.common.access.mode import ACCESS
 from services.common.installation.redaction import redact_secrets
 from services.notifications.smtp import single_line
 from services.tools.restoring.recover.choice import (
@@ -216,7 +217,8 @@ class Plan:
         defaults = both("không có tệp; dùng giá trị mặc định", "no file; the defaults apply")
         yield _row("thiết lập", "settings", self.settings.name or defaults)
         for name, value in self.settings.closed_by(None).values.items():
-            if self.usual_settings.get(name) != value:
+            # The restore decides who may read, whatever the old settings say.
+            if name != ACCESS and self.usual_settings.get(name) != value:
                 yield redact_secrets(f"    {name}={single_line(value)}")
         if self.findings.has_record or self.findings.has_log:
             return

@@ -340,7 +340,7 @@ def test_the_bucket_that_the_copy_names_is_used_and_the_site_stays_on_loopback(
 ):
     upload(new, bucket_url)
     settings = new.folder / "other.env"
-    settings.write_text(TLS)
+    settings.write_text(f"THIDUA_ACCESS=public\n{TLS}")
 
     output = succeeded(recover(new, "--settings", settings, "--without-root-key", "--yes"))
 
@@ -348,6 +348,8 @@ def test_the_bucket_that_the_copy_names_is_used_and_the_site_stays_on_loopback(
     assert (new.data / "settings.env").read_text().splitlines()[-1] == CLOSED
     assert f"delete the last line, {CLOSED}" in output
     assert "Record the restore" in output
+    assert TLS in output
+    assert "THIDUA_ACCESS=public" not in output
 
 
 @pytest.mark.extended
