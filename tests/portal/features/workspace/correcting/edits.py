@@ -148,7 +148,7 @@ ORDINARY = [
     *cell("tu-cham/CC/1.1", "29"),
     *cell("tu-cham/CC/2", "90"),
     *cell("ghi-chu/CC/1.1", "Đạt kế hoạch", ""),
-    *cell("ngay-tu-cham/CC", day("18/11"), ""),
+    *cell("ngay-tu-cham/CC", day("18/11"), day("17/11")),
     *cell("cum-cham/BB/thuong-nhap-thay", "3"),
     *cell("tu-cham/BB/thuong-nhap-thay", "4", ""),
     *cell("ghi-chu/BB/thuong-nhap-thay", "Giải thưởng cấp tỉnh", ""),

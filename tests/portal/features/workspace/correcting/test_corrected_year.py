@@ -85,9 +85,12 @@ def test_a_cell_that_the_authority_cannot_change_says_who_can(trial):
 )
 def test_ordinary_edits_give_the_same_year(trial, number):
     draft = {key: text for edit in ORDINARY[number::ROUNDS] for key, text in edit.draft.items()}
-    verdict = "not comparable" if draft == {"ngay-tu-cham/CC": ""} else "same"
 
-    assert trial.check([draft], seed=number) == (verdict, [])
+    assert trial.check([draft], seed=number) == ("same", [])
+
+
+def test_a_late_sheets_date_can_be_cleared_although_a_new_year_asks_for_it(trial):
+    assert trial.check([{"ngay-tu-cham/CC": ""}]) == ("not comparable", [])
 
 
 @pytest.mark.parametrize("edit", DECISIVE, ids=str)

@@ -35,8 +35,6 @@ _CHANGES_AN_OUTCOME = re.compile(
 )
 """The ordinary edits that change a rank, lateness, an amount or a decision of the conference."""
 HARMLESS = [edit for edit in ORDINARY if not _CHANGES_AN_OUTCOME.match(str(edit))]
-COMPARABLE = [edit for edit in HARMLESS if edit.draft != {"ngay-tu-cham/CC": ""}]
-"""A new year asks for that date, because it would be late, so the edit alone has no year to compare with."""
 CHANGING = [edit for edit in ORDINARY if edit not in HARMLESS]
 _OUTCOME = re.compile(
     r"ranking\.rows.*\.(rank|tie)|eligibility.*\.eligible|ballots.*\.(passed|state)|awards\.rows.*\.(order|state|reward)"
@@ -52,7 +50,7 @@ def get(office, path):
     return asyncio.run(office.client.get(path))
 
 
-@pytest.mark.parametrize("number", sorted({ORDINARY.index(edit) % ROUNDS for edit in COMPARABLE}))
+@pytest.mark.parametrize("number", sorted({ORDINARY.index(edit) % ROUNDS for edit in HARMLESS}))
 def test_a_typing_error_in_any_cell_gives_the_year_that_never_had_it(trial, number, tmp_path):
     year, office = trial.year, trial.year.authority
     edits = (edit for edit in ORDINARY[number::ROUNDS] if edit in HARMLESS)
