@@ -8,6 +8,7 @@ from tests.audit.both_verifiers import DIFFERS, NO_DIFFERENCE, auditing_repairs
 from tests.audit.dishonest import HonestYear, at, payload
 from tests.audit.resending import before, play, publish, recorded, restore_to_before
 from tests.support.seeds import seeds
+from thidua.deciding.rule_versions import LATE_DELIVERY_REFUSED_SINCE
 
 pytestmark = pytest.mark.foreign
 CORRECTION = {"correction": "Ghi nhầm số liệu"}
@@ -16,6 +17,13 @@ CORRECTION = {"correction": "Ghi nhầm số liệu"}
 @pytest.fixture(scope="module")
 def year(tmp_path_factory):
     return HonestYear(tmp_path_factory.mktemp("year"), end=at("11-21 10:01"))
+
+
+@pytest.fixture(scope="module")
+def old_year(tmp_path_factory):
+    """A year under the last judge version that lets a resent correction replace a newer one."""
+    version = LATE_DELIVERY_REFUSED_SINCE - 1
+    return HonestYear(tmp_path_factory.mktemp("old"), version, end=at("11-21 10:01"))
 
 
 @pytest.fixture(scope="module")
@@ -32,7 +40,7 @@ def set_tie_step(operator, officer, time, **step):
     )
 
 
-def test_two_officers_rulebooks_in_the_other_order_change_the_ranking(year, audit):
+def resend_two_rulebooks_in_the_other_order(year):
     operator = before(year, "11-12 20:00")
     chairs = set_tie_step(operator, "LCH", "11-12 21:00", by="group", group="IV")
     deputys = set_tie_step(operator, "LCA", "11-12 21:30", by="base")
@@ -40,6 +48,17 @@ def test_two_officers_rulebooks_in_the_other_order_change_the_ranking(year, audi
     operator.record(deputys, at("11-12 22:10"))
     operator.record(chairs, at("11-12 22:20"))
     play(operator, "11-12 23:00", "11-14 00:00")
+    return operator
+
+
+def test_two_officers_rulebooks_in_the_other_order_keep_the_ranking(year):
+    operator = resend_two_rulebooks_in_the_other_order(year)
+
+    assert recorded(operator, "ranking-consolidated")[-1]["rows"][0]["unit"] == "LCA"
+
+
+def test_under_an_older_judge_the_audit_shows_that_they_change_the_ranking(old_year, audit):
+    operator = resend_two_rulebooks_in_the_other_order(old_year)
 
     kind, text, _ = audit(operator)
 
@@ -49,8 +68,8 @@ def test_two_officers_rulebooks_in_the_other_order_change_the_ranking(year, audi
     assert "Lào Cai: rank would have been 1, but is 2" in text
 
 
-def test_a_resent_rulebook_must_not_replace_another_officers_new_one(year, audit):
-    operator = before(year, "11-12 20:00")
+def test_a_resent_rulebook_must_not_replace_another_officers_new_one(old_year, audit):
+    operator = before(old_year, "11-12 20:00")
     chairs = set_tie_step(operator, "LCH", "11-12 21:00", by="group", group="IV")
     restore_to_before(operator, chairs, "11-12 22:00")
     set_tie_step(operator, "LCA", "11-12 22:10", by="base")
