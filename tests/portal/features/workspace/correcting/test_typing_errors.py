@@ -113,11 +113,12 @@ def is_recorded(office, events):
 def outcomes(year):
     view, board = year.view(), asyncio.run(year.authority.api("board"))
     # Withdrawing a late step leaves its deadline missed, which is the same outcome.
+    # A self-score is optional beside agreed scores, and no points or titles depend on its day.
     late = {
         (x["unit"], c["step"])
         for x in board["rows"]
         for c in x["cells"]
-        if c["state"] in {"late", "missed"}
+        if c["state"] in {"late", "missed"} and c["step"] != "self-score"
     }
     marks = [x for x in year.marks() if x["kind"] in {"ranking", "ballot", "proposal", "award"}]
     return {key: value for key, value in view.items() if _OUTCOME.fullmatch(key)} | {
