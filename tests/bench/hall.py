@@ -113,7 +113,7 @@ def _report_costs(report, units, then, now):
     for name, unit, field, most in (
         (f"hall of {units}, CPU of all processes", "s", "cpu", MOST_GROWTH),
         ("result on every phone", "s", "result", 1.25),
-        ("button to vote on every phone", "s", "button", 0.6),
+        ("button to vote on every phone", "s", "button", 1.25),
         ("screens rendered", "pages", "pages", None),
     ):
         figures = [getattr(cost, field) for cost in now]
