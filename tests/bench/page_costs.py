@@ -61,6 +61,8 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/{unit_code(0, 3)}/den-viec/{_CYCLE}/report",
     f"{ROOT}/{AUTHORITY}/cung-luc/cycle-opened.2026",
     f"{ROOT}/{AUTHORITY}/cung-luc/officer-recognised.2024",
+    # The first link to this page covers only one cluster.
+    f"{ROOT}/{AUTHORITY}/cung-luc/award-decided.2024",
     f"/nam/{_CYCLE}/nhap-thay",
     f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/xac-nhan",
     *(
