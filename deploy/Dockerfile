@@ -2,7 +2,7 @@
 # can be built wherever it is available.
 ARG BASE=python:3.15-slim
 # Values for the images' labels; the version matches pyproject.toml.
-ARG VERSION=0.14.0 SOURCE="" LICENCE=NOASSERTION
+ARG VERSION=0.15.0.dev0 SOURCE="" LICENCE=NOASSERTION
 
 # The proxy, built from Debian's packages; its configuration is mounted at run time.
 FROM ${BASE} AS proxy

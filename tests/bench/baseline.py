@@ -29,6 +29,7 @@ COMMITS: Final = {
     "0.11.0": "e3d00996",
     "0.12.0": "f96114f7",
     "0.13.0": "c138cd2b",
+    "0.14.0": "690d2c71",
 }
 LAST_RELEASE: Final = [*COMMITS][-1]
 MOST_GROWTH: Final = 1.1
