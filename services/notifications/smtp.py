@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from email.header import Header
 from email.mime.text import MIMEText
 from email.utils import format_datetime, formataddr
-from typing import TYPE_CHECKING, Final, NamedTuple, Self
+from typing import TYPE_CHECKING, Final, NamedTuple, Self, override
 from urllib.parse import unquote, urlsplit
 
 from thidua.clock import LOCAL
@@ -30,6 +30,9 @@ ADDRESS_PATTERN: Final = r"[A-Za-z0-9_%+'-]+(\.[A-Za-z0-9_%+'-]+)*@[A-Za-z0-9-]+
 MAX_ADDRESS_LENGTH: Final = 254
 SENDER_NAME: Final = "Sổ thi đua"
 TIMEOUT_SECONDS: Final = 20.0
+"""The time to connect, and to end a session."""
+REPLY_SECONDS: Final = 120.0
+"""The time that a server has to greet or to answer a command. Some pause for half a minute, to deter spam."""
 CONFIRMATION_SECONDS: Final = 600.0
 """The time that a server has to reply to a mail's content (RFC 5321, 4.5.3.2.6)."""
 PROMPT_SECONDS: Final = 2.0
@@ -193,6 +196,23 @@ class SmtpServer:
         )
 
 
+class _PatientSmtp(smtplib.SMTP):
+    """A client that waits ``reply_seconds`` for each reply, including the greeting, whatever its time to connect."""
+
+    reply_seconds: float | None = None
+    """``None`` stands for ``REPLY_SECONDS``."""
+
+    @override
+    def getreply(self) -> tuple[int, bytes]:
+        if self.sock is not None:
+            self.sock.settimeout(self.reply_seconds or REPLY_SECONDS)
+        return super().getreply()
+
+
+class _PatientSmtps(_PatientSmtp, smtplib.SMTP_SSL):
+    """The same client for a connection that starts with TLS."""
+
+
 @dataclass(frozen=True, slots=True)
 class SmtpSender:
     """A sender of mails from the address ``sender``. It never sends a mail or a password without verified TLS."""
@@ -212,11 +232,11 @@ class SmtpSender:
         server, name = self.server, self.sender.partition("@")[2]
         with _translate_errors():
             client = (
-                smtplib.SMTP_SSL(
+                _PatientSmtps(
                     server.host, server.port, name, timeout=TIMEOUT_SECONDS, context=self.tls
                 )
                 if server.scheme == "smtps"
-                else smtplib.SMTP(server.host, server.port, name, timeout=TIMEOUT_SECONDS)
+                else _PatientSmtp(server.host, server.port, name, timeout=TIMEOUT_SECONDS)
             )
 
         last_reply: Future[None] = Future()
@@ -242,6 +262,7 @@ class SmtpSender:
                     client.login(server.user, server.password)
             yield send
             if last_reply.done():
+                client.reply_seconds = TIMEOUT_SECONDS
                 with suppress(OSError):
                     client.quit()
         finally:
@@ -291,12 +312,12 @@ def _reset(client: smtplib.SMTP) -> None:
         client.rset()
 
 
-def _await_reply(client: smtplib.SMTP, outcome: Future[None]) -> None:
+def _await_reply(client: _PatientSmtp, outcome: Future[None]) -> None:
     try:
         with _translate_errors():
-            _set_timeout(client, CONFIRMATION_SECONDS)
+            client.reply_seconds = CONFIRMATION_SECONDS
             code, reply = client.getreply()
-            _set_timeout(client, TIMEOUT_SECONDS)
+            client.reply_seconds = None
     except SmtpUnavailableError as error:
         outcome.set_exception(UnconfirmedError(str(error)))
         return
@@ -304,11 +325,6 @@ def _await_reply(client: smtplib.SMTP, outcome: Future[None]) -> None:
         outcome.set_result(None)
     else:
         outcome.set_exception(_refusal(code, reply))
-
-
-def _set_timeout(client: smtplib.SMTP, seconds: float) -> None:
-    if client.sock is not None:
-        client.sock.settimeout(seconds)
 
 
 def _require_extension(client: smtplib.SMTP, name: str, fault: str) -> None:

@@ -261,11 +261,28 @@ def test_a_mail_that_keeps_ending_the_session_fails_after_five_days(log, service
 
 
 def test_a_silent_server_is_reported_as_a_timeout(monkeypatch):
-    monkeypatch.setattr("services.notifications.smtp.TIMEOUT_SECONDS", 0.05)
+    monkeypatch.setattr("services.notifications.smtp.REPLY_SECONDS", 0.05)
     with socket.create_server(("127.0.0.1", 0)) as silent:
         sender = sender_for(f"smtp://127.0.0.1:{silent.getsockname()[1]}")
         with pytest.raises(SmtpUnavailableError, match="TimeoutError"), sender.connect():
             pass
+
+
+def test_a_server_has_two_minutes_for_its_greeting_and_each_command(server, monkeypatch):
+    waits = []
+    read = socket.SocketIO.readinto
+
+    def note_wait(stream, buffer):
+        waits.append(stream._sock.gettimeout())
+        return read(stream, buffer)
+
+    monkeypatch.setattr(socket.SocketIO, "readinto", note_wait)
+    with sender_for(server.url).connect() as send:
+        send(MAIL)
+        send(MAIL)
+
+    *replies, farewell = waits
+    assert (replies[0], min(replies), replies.count(600), farewell) == (120, 120, 2, 20)
 
 
 def test_a_server_that_ends_every_session_gets_one_back_off_and_loses_nothing(log, service, server):
