@@ -11,8 +11,7 @@ from thidua.clock import to_ms
 from thidua.contracts import CONTRACTS, Scope
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import ClockCorrected
-from thidua.deciding.log_index import datetime_from_ms, judged_by, open_jws
-from thidua.signing import parse_jws
+from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.signing.jws import read_accepted_jws
 
 if TYPE_CHECKING:
@@ -80,7 +79,7 @@ class RecentEventCache:
 
     def apply_registry_entry(self, entry: Entry) -> None:
         """Apply a recorded registry event to the in-memory registries."""
-        event = open_jws(parse_jws(entry.jws or b""), datetime_from_ms(entry.rx_ms)).event
+        event = recorded_event(entry)
         self.registries.apply(event)
         if entry.position == 1:
             self.founded_ms = entry.rx_ms

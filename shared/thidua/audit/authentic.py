@@ -22,7 +22,7 @@ from thidua.deciding.log_index import (
     datetime_from_ms,
     id_key,
     judged_by,
-    open_jws,
+    open_logged_jws,
     recorded_event,
 )
 from thidua.deciding.registry import Key, Registry
@@ -256,7 +256,7 @@ class Authenticity:
 
     def _parse_event_for_this_log(self, entry: Entry, parsed: ParsedJws) -> Opened:
         try:
-            opened = open_jws(parsed, datetime_from_ms(entry.rx_ms))
+            opened = open_logged_jws(parsed, datetime_from_ms(entry.rx_ms))
         except (EnvelopeError, FormError) as error:
             raise NotAuthenticError(entry.position, "form", message_of(error)) from None
         if opened.envelope.aud != self.origin:

@@ -9,6 +9,8 @@ arrival, it was the next event of its key. :mod:`thidua.audit.causes` decides wh
 
 from __future__ import annotations
 
+import json
+import unicodedata
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -37,7 +39,7 @@ from thidua.deciding.log_index import judged_by, open_jws, service_key_id, servi
 from thidua.deciding.state import CycleAtRestError
 from thidua.errors import RejectError
 from thidua.language import Bilingual, Language, both, concat, in_language
-from thidua.refusals import CATALOGUE, Stage
+from thidua.refusals import CATALOGUE, Code, Stage
 from thidua.signing import VerifyingKey, parse_jws, parse_payload
 
 if TYPE_CHECKING:
@@ -452,7 +454,7 @@ class ReceiptReview:
             is_malformed = False
         elif event.since > version:
             is_malformed = True
-        elif fold is not None:
+        elif fold is not None and not _may_need_newer_unicode(entry, jws):
             with suppress(CycleAtRestError):
                 judgement = fold.judge.judge(event, fold.view(version=version), event.rx)
                 is_malformed = (
@@ -560,6 +562,14 @@ def unused_file_caveats(kept: KeptReceipts) -> Iterator[Caveat]:
         yield Caveat(
             "file-not-used", "V18", None, vi, en, (), Severity.INCONCLUSIVE, summary=summary
         )
+
+
+def _may_need_newer_unicode(entry: Entry, jws: ParsedJws) -> bool:
+    """Return whether an event was refused as not in NFC, and has a character that this Python does not know."""
+    if (entry.refused or {}).get("code") != Code.TEXT_NOT_NFC:
+        return False
+    text = json.dumps(json.loads(jws.payload), ensure_ascii=False)
+    return any(unicodedata.category(character) == "Cn" for character in text)
 
 
 def _read_envelope(jws: ParsedJws) -> Envelope | None:

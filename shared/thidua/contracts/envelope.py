@@ -133,21 +133,26 @@ def _validator_for_payload(payload: bytes) -> SchemaValidator | None:
 
 def read_envelope(payload: bytes) -> Envelope:
     """
-    Parse and validate a payload, and return its envelope with typed data.
+    Parse and validate a new event's payload, and return its envelope with typed data.
 
     Raise :class:`EnvelopeError` if the envelope is invalid, or :class:`FormError` if only its data is.
     """
-    typed = _validator_for_payload(payload)
-    if typed is not None:
-        try:
-            envelope: Envelope = typed.validate_json(payload)
-        except ValidationError:
-            pass
-        else:
-            if subject_fits(envelope.subject, envelope.data.SCOPE) and (
-                is_nfc(payload) or first_not_nfc(json.loads(payload)) is None
-            ):
-                return envelope
+    envelope = read_logged_envelope(payload)
+    if is_nfc(payload) or (at := first_not_nfc(json.loads(payload))) is None:
+        return envelope
+    facts: dict[str, object] = {"path": _error_path(tuple(at.strip("/").split("/")))}
+    raise FormError(Envelope.model_validate_json(payload), "TEXT_NOT_NFC", facts)
+
+
+def read_logged_envelope(payload: bytes) -> Envelope:
+    """
+    Validate the payload of an event that is in the log, as :func:`read_envelope` does but for the check of NFC.
+
+    Text with a character that was unassigned when it arrived may not be in NFC under a later Unicode version.
+    """
+    envelope = read_accepted_envelope(payload)
+    if subject_fits(envelope.subject, envelope.data.SCOPE):
+        return envelope
     return _validate_envelope_then_data(payload)
 
 
@@ -247,11 +252,6 @@ def _validate_envelope_then_data(payload: bytes) -> Envelope:
         paths, expected = zip(*errors[:_MAX_REPORTED_ERRORS], strict=True)
         facts = {"path": paths[0], "paths": list(paths), "expected": list(expected)}
         raise FormError(plain, "SCHEMA_INVALID", facts)
-    at = first_not_nfc(json.loads(payload))
-    if at is not None:
-        raise FormError(
-            plain, "TEXT_NOT_NFC", {"path": _error_path(tuple(at.strip("/").split("/")))}
-        )
     return envelope
 
 

@@ -21,7 +21,7 @@ from thidua.deciding.log_index import (
     ServiceState,
     datetime_from_ms,
     id_key,
-    open_jws,
+    open_logged_jws,
     service_key_id,
 )
 from thidua.deciding.rule_versions import SECRET_VALUES_NEVER_STORED_SINCE
@@ -454,7 +454,7 @@ class BatchDecider[S]:
                 self.signer, derived, cause=cause, ordinal=ordinal, rx_ms=rx_ms, after=head
             )
             jws = sign(payload, self.signer.key, kid).encode()
-            event = open_jws(parse_jws(jws), datetime_from_ms(rx_ms)).event
+            event = open_logged_jws(parse_jws(jws), datetime_from_ms(rx_ms)).event
             used_id = id_key(event.source, event.id)
             if used_id in self.state.ids or used_id in batch.ids:
                 raise OwnIdUsedError(derived.data.TYPE, derived.subject, cause)

@@ -20,6 +20,7 @@ from thidua.contracts.envelope import (
     outline,
     read_accepted_envelope,
     read_envelope,
+    read_logged_envelope,
 )
 from thidua.contracts.units import ClockCorrected, InvitationAccepted
 from thidua.deciding.arrivals import Arrivals
@@ -124,11 +125,17 @@ class Opened(NamedTuple):
 
 def open_jws(parsed: ParsedJws, rx: datetime) -> Opened:
     """
-    Parse the event in a JWS whose signature the door has already verified.
+    Parse the new event in a JWS whose signature the door has already verified.
 
     Raise ``EnvelopeError`` or ``FormError`` as :func:`read_envelope` does.
     """
     envelope = read_envelope(parsed.payload)
+    return Opened(as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=rx), envelope)
+
+
+def open_logged_jws(parsed: ParsedJws, rx: datetime) -> Opened:
+    """Parse an event that is in the log, or is derived from such events, as :func:`read_logged_envelope` does."""
+    envelope = read_logged_envelope(parsed.payload)
     return Opened(as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=rx), envelope)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from thidua.contracts.envelope import as_event, read_envelope
+from thidua.contracts.envelope import as_event, read_logged_envelope
 from thidua.contracts.units import RegistryEventWithdrawn, TextWithheld
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ def translate(
     if data == original["data"]:
         return event, payload
     translated = json.dumps(original | {"data": data}, ensure_ascii=False).encode()
-    envelope = read_envelope(translated)
+    envelope = read_logged_envelope(translated)
     return as_event(envelope, event_hash=event.hash, kid=event.kid, rx=event.rx), translated
 
 

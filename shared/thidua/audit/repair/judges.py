@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, cast
 
 from thidua.clock import to_ms
 from thidua.contracts import service_of
-from thidua.contracts.envelope import as_event, read_envelope
+from thidua.contracts.envelope import as_event, read_logged_envelope
 from thidua.deciding import Refused
 from thidua.deciding.batch import DUE_ROUNDS
 from thidua.deciding.derived_events import derived_payload
@@ -159,7 +159,7 @@ class Judges:
                 after=ChainHead(),
             )
             kid = service_key_id(service)
-            event = as_event(read_envelope(payload), event_hash=NO_HASH, kid=kid, rx=now)
+            event = as_event(read_logged_envelope(payload), event_hash=NO_HASH, kid=kid, rx=now)
             self.derived_count += 1
             self.apply(event._replace(hash=self._on_derived(event)))
 

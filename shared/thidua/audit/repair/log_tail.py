@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms, to_ms
 from thidua.contracts.envelope import EnvelopeError, FormError
-from thidua.deciding.log_index import judged_by, open_jws, service_source
+from thidua.deciding.log_index import judged_by, open_jws, open_logged_jws, service_source
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
 from thidua.tlog.tiles import WIDTH
@@ -70,12 +70,17 @@ def series_of(event: Event) -> Series:
     return event.subject, event.data.word(), *names
 
 
-def open_event(jws: ParsedJws | None, rx_ms: int) -> Event | None:
-    """Return an event as it is judged at *rx_ms*, or ``None`` if it is missing or malformed."""
+def open_event(jws: ParsedJws | None, rx_ms: int, *, is_logged: bool) -> Event | None:
+    """
+    Return an event as it is judged at *rx_ms*, or ``None`` if it is missing or malformed.
+
+    *is_logged* is whether the log stores the event, which has then passed the checks of a new one.
+    """
     if jws is None:
         return None
+    read = open_logged_jws if is_logged else open_jws
     try:
-        return open_jws(jws, from_ms(rx_ms)).event
+        return read(jws, from_ms(rx_ms)).event
     except EnvelopeError, FormError:
         return None
 
@@ -114,20 +119,27 @@ class LogTail:
         """Yield each entry with its event."""
         for position, raw in self.tiles.entries(self.kept, self.size):
             entry = read_entry(position, raw)
-            yield entry, open_event(self.signed_event(entry), entry.rx_ms)
+            yield entry, self._event_of(entry)
 
     def entry_at(self, position: int) -> Entry:
         index, offset = divmod(position - 1, WIDTH)
         return read_entry(position, self._bundle(index)[offset])
 
     def event_at(self, position: int) -> Event | None:
-        entry = self.entry_at(position)
-        return open_event(self.signed_event(entry), entry.rx_ms)
+        return self._event_of(self.entry_at(position))
+
+    def stores_event(self, event_hash: str) -> bool:
+        """Return whether an entry holds the whole event, and not only its hash."""
+        logged = self.by_hash.get(event_hash)
+        return logged is not None and self.entry_at(logged.position).jws is not None
 
     def signed_event(self, entry: Entry) -> ParsedJws | None:
         if entry.jws is None:
             return self._copies.get(hash_in(entry))
         return parse_jws(entry.jws)
+
+    def _event_of(self, entry: Entry) -> Event | None:
+        return open_event(self.signed_event(entry), entry.rx_ms, is_logged=entry.jws is not None)
 
     def _index(self, entry: Entry, event: Event | None) -> None:
         refusal = (entry.refused or {}).get("code")

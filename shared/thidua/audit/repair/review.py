@@ -120,7 +120,8 @@ class RepairReview:
     def _read_events(self, arrivals: Iterable[FirstArrival]) -> Iterator[FirstArrival]:
         for loss in arrivals:
             if jws := self._find_signed_event(loss.hash):
-                yield loss._replace(event=open_event(jws, loss.rx_ms), payload=jws.payload)
+                event = open_event(jws, loss.rx_ms, is_logged=self._tail.stores_event(loss.hash))
+                yield loss._replace(event=event, payload=jws.payload)
 
     def _find_signed_event(self, name: str) -> ParsedJws | None:
         if name in self._copies or name not in self._tail.by_hash:
