@@ -24,7 +24,7 @@ import typer
 from services.common.boot_clock import wait_for_clock
 from services.common.processes import FACTORIES, PROCESSES
 from thidua.cli.terminal import echo
-from thidua.errors import RejectError, SettingsError
+from thidua.errors import SettingsError
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
 
@@ -91,6 +91,10 @@ def run(
     except SettingsError as error:
         echo(concat(error, "\n", error.printed_advice()), err=True)
         raise typer.Exit(2) from None
+    except OSError as error:
+        from thidua.cli.answers import MachineFaultError, fail  # noqa: PLC0415 - slow to import
+
+        raise typer.Exit(fail(MachineFaultError(error))) from None
     config = uvicorn.Config(
         asgi,
         host=host,
@@ -157,6 +161,7 @@ def provision(
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
     from services.common.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
+    from services.common.installation.exits import exit_on_error  # noqa: PLC0415 - as above
     from services.common.installation.reaching import FolderSilentError, reach  # noqa: PLC0415 - as above
     from services.common.installation.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
     from services.tools.installing.provisioning.failover_settings import check_failover_settings  # noqa: PLC0415 - as above
@@ -169,7 +174,7 @@ def provision(
 
     if check:
         _check_volumes()
-    try:
+    with exit_on_error():
         if origin:
             check_log_name(folder, origin)
         stores = redis_address(redis), postgres_address(postgres)
@@ -177,18 +182,15 @@ def provision(
         check_failover_settings(folder, replicated, stores[0], is_internal=internal)
         secrets = SecretsFolder(folder, owned, *stores, replicated)
         access = secrets.settle_access_mode(parse_mode(os.environ.get(ACCESS))) if mounts else None
-    except (RejectError, SettingsError) as error:
-        echo(concat(error, "\n", error.printed_advice()), err=True)
-        raise typer.Exit(1) from None
-    if access and access.reason:
-        echo(access.notice(OPEN_UNDER_COMPOSE), err=True)
-    if mounts:
-        # The database's roles are marked with it.
-        secrets.store_log_name(origin)
-    for name in secrets.create_missing_secrets():
-        echo(name)
-    if mounts:
-        secrets.populate_container_folders(origin)
+        if access and access.reason:
+            echo(access.notice(OPEN_UNDER_COMPOSE), err=True)
+        if mounts:
+            # The database's roles are marked with it.
+            secrets.store_log_name(origin)
+        for name in secrets.create_missing_secrets():
+            echo(name)
+        if mounts:
+            secrets.populate_container_folders(origin)
     for path in backup_folder or ():
         try:
             reach(path, partial(prepare_application_folder, path))

@@ -17,6 +17,7 @@ from services.reporting.projector.fingerprint import (
     projection_versions,
 )
 from thidua.atomic_files import write_whole
+from thidua.file_presence import exists
 from thidua.tlog.prints import FOLDER, PublishedPrints
 from thidua_server.service.background import LONG_PATIENCE_SECONDS, BackgroundTask
 
@@ -137,7 +138,7 @@ def publish_fingerprints(
     """
     published = PublishedPrints(archive.signer.name, position, prints, projection_versions())
     path = archive.public / published.path
-    if not path.exists():
+    if not exists(path):
         write_whole(path, published.signed(archive.signer).encode())
         log.info("figures_published", position=position)
     return published

@@ -7,6 +7,7 @@ from io import RawIOBase
 from typing import TYPE_CHECKING, Final
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
+from thidua.file_presence import exists
 from thidua.tlog.addresses import read_address
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.key_fingerprint import LOG_KEY
@@ -41,7 +42,7 @@ def archive_paths(public: Path, size: int, *, superseded: bool = True) -> Iterat
     With *superseded*, older versions of incomplete tiles are included. They keep their URLs working after a
     restore, but an audit does not need them.
     """
-    yield from (name for name in (LOG_KEY, LOG_KEYS) if (public / name).exists())
+    yield from (name for name in (LOG_KEY, LOG_KEYS) if exists(public / name))
     level = 0
     while count := size >> (LEVEL_BITS * level):
         yield from _tile_paths(public, partial(tile_path, level), count, superseded=superseded)
@@ -108,6 +109,6 @@ def _tile_paths(
         yield path_of(index, WIDTH)
     for partial_width in range(1, width + 1):
         if partial_width == width or (
-            superseded and (public / path_of(full_tiles, partial_width)).exists()
+            superseded and exists(public / path_of(full_tiles, partial_width))
         ):
             yield path_of(full_tiles, partial_width)

@@ -23,6 +23,7 @@ from services.archive.sealed_state import VerifierStateCache
 from thidua.atomic_files import write_whole
 from thidua.audit.authentic import NotAuthenticError
 from thidua.errors import LogCorruptError, RetryError, StopError, ThiduaError
+from thidua.file_presence import exists, may_exist
 from thidua.journal import Journal
 from thidua.log.entry import read_entry
 from thidua.ownership import copy_owner
@@ -105,7 +106,7 @@ class SealedLog:
     @property
     def has_peers(self) -> bool:
         """Whether other hosts keep their own archives of this log, which may be ahead of this one."""
-        return (self.folder / _PEERS_FILE).exists()
+        return exists(self.folder / _PEERS_FILE)
 
     def key_fingerprint(self) -> str | None:
         """Return the fingerprint of the archive's newest keys, or ``None`` if they cannot be read yet."""
@@ -118,7 +119,7 @@ class SealedLog:
 
     def checkpoint(self) -> Checkpoint | None:
         """Return the latest checkpoint (the log's signed size and root hash), or ``None`` if nothing is archived yet."""
-        if not (self.public / CHECKPOINT).exists():
+        if not may_exist(self.public / CHECKPOINT):
             return None
         return read_checkpoint(read_inside(self.public, CHECKPOINT, MOST_NOTE_BYTES))
 
@@ -329,9 +330,9 @@ class Archive(SealedLog):
     def _publish_log_key(self) -> None:
         """Store the checkpoint key in the archive, so that an auditor needs only its fingerprint."""
         keys = [signer.public for signer in self.signer.each]
-        if not (self.public / LOG_KEY).exists():
+        if not exists(self.public / LOG_KEY):
             write_whole(self.public / LOG_KEY, write_log_key(keys[0]))
-        if self.signer.former and not (self.public / LOG_KEYS).exists():
+        if self.signer.former and not exists(self.public / LOG_KEYS):
             write_whole(self.public / LOG_KEYS, write_log_keys(keys))
 
     def _load_from_disk(self) -> None:

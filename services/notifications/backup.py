@@ -15,6 +15,7 @@ from sqlalchemy import delete, insert, select
 
 from services.notifications.address_book import Address, find_addresses
 from services.notifications.store import FILE, TABLES, Store, addresses, endpoints
+from thidua.file_presence import exists
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -29,7 +30,7 @@ class Subscriptions(BaseModel, extra="forbid"):
 
 def export_subscriptions(folder: Path) -> bytes | None:
     """Return the subscriptions in the store in *folder* as JSON, or ``None`` if there is no store."""
-    if not (folder / FILE).exists():
+    if not exists(folder / FILE):
         return None
     with closing(Store(folder)) as store, store.reading() as connection:
         cursors = {row.name: row.cursor for row in connection.execute(select(endpoints))}
@@ -45,7 +46,7 @@ def has_addresses(folder: Path) -> bool:
 
 def import_subscriptions(folder: Path, exported: bytes | None) -> None:
     """Replace the whole store in *folder* by exported subscriptions, or empty it if there are none."""
-    if exported is None and not (folder / FILE).exists():
+    if exported is None and not exists(folder / FILE):
         return
     saved = Subscriptions.model_validate_json(exported or '{"addresses":[],"endpoints":{}}')
     with closing(Store(folder)) as store, store.writing() as connection:

@@ -16,6 +16,8 @@ _VIETNAMESE: Final[dict[int | None, str]] = {
     errno.ENOTDIR: "không phải thư mục",
     errno.ENOSPC: "đĩa đã đầy",
     errno.EROFS: "đĩa chỉ cho phép đọc",
+    errno.ELOOP: "các liên kết trỏ vòng vào nhau",
+    errno.ESTALE: "thư mục mạng cần được gắn lại",
     errno.EIO: "lỗi đọc hoặc ghi đĩa",
 }
 

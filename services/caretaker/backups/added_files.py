@@ -1,16 +1,18 @@
-"""The files that a NAS, macOS or Windows adds to a folder. They belong to no backup, and are never restored."""
+"""The files that a NAS or an operating system adds to a folder. They belong to no backup, and are never restored."""
 
 from __future__ import annotations
 
-import os
 from fnmatch import fnmatchcase
-from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua.file_presence import is_file, walk
+
 if TYPE_CHECKING:
-    from pathlib import PurePath
+    from pathlib import Path, PurePath
 
 _PATTERNS: Final = (
+    # Linux, at the top of a volume
+    "lost+found",
     # macOS, and the servers of its file sharing
     ".ds_store",
     "._*",
@@ -47,10 +49,17 @@ def is_added(relative: PurePath) -> bool:
     )
 
 
+def list_files(folder: Path, *, follows_links: bool = False) -> list[Path]:
+    """Return everything but folders below *folder*, in order. Raise ``OSError`` for an unreadable folder that is not an added one."""
+
+    def raise_unless_added(path: Path, error: OSError) -> None:
+        if not is_added(path.relative_to(folder)):
+            raise error
+
+    return list(walk(folder, follow_symlinks=follows_links, on_error=raise_unless_added))
+
+
 def list_own_files(folder: Path, *, follows_links: bool = False) -> list[Path]:
-    """Return the files below *folder* in order, without the added ones."""
-    walk = os.walk(folder, followlinks=follows_links)
-    paths = (Path(parent, name) for parent, _, names in walk for name in names)
-    return sorted(
-        path for path in paths if path.is_file() and not is_added(path.relative_to(folder))
-    )
+    """Return the files below *folder* in order, without the added ones. Raise ``OSError`` if any may be hidden."""
+    paths = list_files(folder, follows_links=follows_links)
+    return [path for path in paths if not is_added(path.relative_to(folder)) and is_file(path)]

@@ -23,6 +23,7 @@ from services.caretaker.backups.manifest import (
 )
 from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError, RetryError, StopError
+from thidua.file_presence import exists
 from thidua.language import both, concat, english
 
 if TYPE_CHECKING:
@@ -116,7 +117,7 @@ class AtomicFolderWriter:
 
     def __enter__(self) -> Self:
         """Create and lock the temporary folder, or raise :class:`TargetExistsError` or :class:`FolderBeingWrittenError`."""
-        if os.path.lexists(self.target):
+        if exists(self.target, follow_symlinks=False):
             raise TargetExistsError(self.target)
         self.target.parent.mkdir(parents=True, exist_ok=True)
         self.folder.mkdir(mode=FOLDER, exist_ok=True)
@@ -236,7 +237,7 @@ class AtomicFolderWriter:
             if size_and_sha256(path) != (entry.bytes, entry.sha256):
                 raise ReadBackError(path)
         sync_folders(folders)
-        if os.path.lexists(self.target):
+        if exists(self.target, follow_symlinks=False):
             raise TargetExistsError(self.target)
         self.folder.rename(self.target)
         sync_folders([self.target.parent])

@@ -36,6 +36,7 @@ from services.caretaker.backups.retention import oldest_first, parse_backup_name
 from services.caretaker.backups.rotation import KEPT_EXTRAS, ExtraSummary
 from services.common.installation.suggestions import operator_command
 from thidua.errors import RejectError, RetryError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua_server.service.bucket import Bucket, BucketRefusedError, BucketUnavailableError
@@ -129,7 +130,7 @@ class BackupBucket:
         An extra backup reads only the files that the bucket lacks, so it does not find damage to the others.
         """
         manifest = read_manifest(folder)
-        is_extra = extra_marker_path(folder).exists()
+        is_extra = exists(extra_marker_path(folder))
         stored = self._stored_objects(name.series)
         uploaded = [other for other in self.names() if other.series == name.series]
         # An object that no manifest lists was left by an interrupted upload, and may never have been read back.

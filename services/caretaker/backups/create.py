@@ -64,6 +64,7 @@ from services.reporting.projector.fingerprint import (
 )
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.addresses import read_address
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
@@ -244,7 +245,7 @@ async def create_backup(
 async def _wait_for_checkpoint(archive: Path, on_wait: Callable[[Path], None]) -> None:
     """Wait until the archive has its first checkpoint."""
     deadline, reported = time.monotonic() + SEAL_SECONDS, False
-    while not (archive_folder(archive) / CHECKPOINT).exists():
+    while not exists(archive_folder(archive) / CHECKPOINT):
         if time.monotonic() > deadline:
             raise NotArchivedYetError(archive)
         if not reported:

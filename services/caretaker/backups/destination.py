@@ -19,6 +19,7 @@ from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import reach
 from services.common.installation.suggestions import operator_command, restart_after_mounting
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
 
@@ -113,7 +114,7 @@ def log_identifier(home: Path) -> str | None:
 
 
 def is_confirmed(home: Path) -> bool:
-    return (home / FOLDER_CONFIRMATION).exists()
+    return exists(home / FOLDER_CONFIRMATION)
 
 
 def require_folder(home: Path, folder: Path) -> None:

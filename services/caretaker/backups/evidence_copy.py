@@ -10,6 +10,7 @@ from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deleti
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
+from thidua.file_presence import exists, glob, is_dir, is_file, walk
 from thidua.language import both, concat
 from thidua.signing import parse_jws
 
@@ -117,7 +118,7 @@ class EvidenceBackupCopier:
     def pause_deletions(self) -> AbstractContextManager[None]:
         """Return a context manager that stops the door from deleting evidence files. Uploads continue."""
         # The door creates the spool folder when it starts.
-        if self._folder is None or not (self._folder / SPOOL_FOLDER).is_dir():
+        if self._folder is None or not is_dir(self._folder / SPOOL_FOLDER):
             return nullcontext()
         return deletion_lock(self._folder / SPOOL_FOLDER)
 
@@ -153,14 +154,14 @@ class EvidenceBackupCopier:
 
     def _copy_previous(self, previous: Path, sha256: str) -> bool:
         name, records = content_name(sha256), f"{EVIDENCE}/uses/{sha256}"
-        if not (previous / name).is_file():
+        if not is_file(previous / name):
             return False
         if self._draft.copy(previous / name, name) != sha256:
             self._draft.remove_file(name)
             return False
         self._copied.add(name)
-        if not (self._draft.folder / records).exists():
-            for record in (previous / records).glob("*.json"):
+        if not exists(self._draft.folder / records):
+            for record in glob(previous / records, "*.json"):
                 self._draft.copy(record, f"{records}/{record.name}")
         return True
 
@@ -170,8 +171,8 @@ class EvidenceBackupCopier:
             return {}
         return {
             f"{EVIDENCE}/{path.relative_to(self._folder).as_posix()}": path
-            for path in sorted((self._folder / kind).rglob("*"))
-            if path.is_file()
+            for path in walk(self._folder / kind)
+            if is_file(path)
         }
 
 

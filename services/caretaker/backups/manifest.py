@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import os
 import re
 import stat
 from pathlib import Path, PurePosixPath
@@ -11,9 +10,11 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
-from services.caretaker.backups.added_files import is_added
+from services.caretaker.backups.added_files import is_added, list_files
 from services.common.access.mode import Mode
+from thidua.file_presence import is_dir
 from thidua.language import both, concat, english, join
+from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 
@@ -235,18 +236,18 @@ def _invalid_manifest_error(error: ValidationError) -> InvalidBackupError:
 
 def _list_files(folder: Path) -> Iterator[str]:
     """Yield the relative path of every file under *folder*; raise for anything but a regular file or a folder."""
-    if not folder.is_dir():
-        raise ArchiveUnreadableError(str(folder), both("không có", "is missing"))
-    for parent, folders, names in os.walk(folder):
-        for name in (*folders, *names):
-            path = Path(parent, name)
-            relative = path.relative_to(folder).as_posix()
-            mode = path.lstat().st_mode
-            if stat.S_ISREG(mode):
-                yield relative
-            elif not stat.S_ISDIR(mode) and not is_added(Path(relative)):
-                raise InvalidBackupError(
-                    relative,
-                    both("tệp", "a plain file"),
-                    both("thứ khác", "a link or special file"),
-                )
+    try:
+        if not is_dir(folder):
+            raise ArchiveUnreadableError(str(folder), both("không có", "is missing"))
+        modes = {path.relative_to(folder): path.lstat().st_mode for path in list_files(folder)}
+    except OSError as error:
+        raise ArchiveUnreadableError(str(error.filename or folder), os_reason(error)) from None
+    for relative, mode in modes.items():
+        if stat.S_ISREG(mode):
+            yield relative.as_posix()
+        elif not is_added(relative):
+            raise InvalidBackupError(
+                relative.as_posix(),
+                both("tệp", "a plain file"),
+                both("thứ khác", "a link or special file"),
+            )

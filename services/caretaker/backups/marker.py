@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 from services.caretaker.health.backup_marker import FILE, BackupMarker, Proof, read_marker
 from thidua.atomic_files import write_whole
 from thidua.clock import format_instant
+from thidua.file_presence import exists
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -60,7 +61,7 @@ def record_verification(target: Path, proof: Proof, now: datetime) -> None:
 
 
 def _marker_path(target: Path) -> Path:
-    if extra_marker_path(target).exists():
+    if exists(extra_marker_path(target)):
         return extra_marker_path(target)
     return target.parent / FILE
 

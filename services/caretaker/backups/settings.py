@@ -11,6 +11,7 @@ from services.common.access.mode import Mode, read_mode
 from services.common.database_url import parse_database_url
 from services.door.evidence.settings import EvidenceStoreSettings
 from services.reporting.engine.database import open_engine
+from thidua.file_presence import exists
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -45,7 +46,7 @@ class BackupSettings(EvidenceStoreSettings):
     def open_database(self) -> Engine | None:
         """Open the read-model database, or return ``None`` if it is an SQLite file that does not exist."""
         url = parse_database_url(self.database_url.get_secret_value())
-        is_file = url.get_backend_name() == "sqlite"
-        if is_file and not Path(url.database or "").exists():
+        is_sqlite = url.get_backend_name() == "sqlite"
+        if is_sqlite and not exists(Path(url.database or "")):
             return None
         return open_engine(self.database_url.get_secret_value())

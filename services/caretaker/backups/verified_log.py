@@ -23,6 +23,7 @@ from thidua.deciding.derived_events import derived_id
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.service_keys import find_service_kid
 from thidua.errors import StopError, ThiduaError
+from thidua.file_presence import exists, glob
 from thidua.language import Message, both, concat, english
 from thidua.log import read_entry, write_recorded
 from thidua.signing import SigningKey, sign
@@ -83,7 +84,7 @@ class RootKeyMismatchError(KeyMismatchError):
 def archive_folder(folder: Path) -> Path:
     """Return the folder that contains the checkpoint: *folder* itself or its subfolder ``archive/``."""
     subfolder = folder / PUBLIC
-    return subfolder if (subfolder / CHECKPOINT).exists() else folder
+    return subfolder if exists(subfolder / CHECKPOINT) else folder
 
 
 def final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
@@ -176,11 +177,11 @@ class LogToRestore:
         The log may end before the key in *path* was registered, so the former keys beside it, such as
         ``root-1.pem``, are tried too. Raises :class:`RootKeyMismatchError` if the log never had any of them.
         """
-        if not path.exists():
+        if not exists(path):
             return None
         authority, first_kid = self._root
         keys = {key.spki: key for key in self.registered_keys().values()}
-        files = (path, *sorted(path.parent.glob("root-*.pem")))
+        files = (path, *glob(path.parent, "root-*.pem"))
         known = {file: keys[spki] for file in files if (spki := public_key_in(file) or "") in keys}
         if not known:
             raise RootKeyMismatchError(path, first_kid)

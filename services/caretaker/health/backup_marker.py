@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
+from thidua.file_presence import may_exist
+
 if TYPE_CHECKING:
     from pathlib import Path
 
@@ -56,7 +58,7 @@ def has_changed(backup: Path, marker: BackupMarker) -> bool:
 def as_checked(marker: BackupMarker, folder: Path) -> BackupMarker:
     """Return *marker* with a failed proof if its backup is in *folder* and has changed."""
     backup = folder / marker.folder
-    if backup.is_dir() and has_changed(backup, marker):
+    if may_exist(backup) and has_changed(backup, marker):
         return marker.model_copy(update={"proof": "fails"})
     return marker
 

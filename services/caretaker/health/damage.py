@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.common.installation.suggestions import FOLDER, with_commands
 from thidua.errors import StopError
+from thidua.file_presence import may_exist
 from thidua.language import both, concat, join
 
 if TYPE_CHECKING:
@@ -42,7 +43,9 @@ class Damage:
 
     def __str__(self) -> str:
         state = (
-            both("bị hỏng", "is damaged") if self.path.exists() else both("không còn", "is missing")
+            both("bị hỏng", "is damaged")
+            if may_exist(self.path)
+            else both("không còn", "is missing")
         )
         return concat(f"{self.path}: ", self.fault or state)
 

@@ -10,6 +10,7 @@ import os
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
 from thidua.errors import SettingsError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.operating_system import sync_folder
 
@@ -82,7 +83,7 @@ def parse_mode(text: str | None, where: str = ACCESS) -> Mode | None:
 def read_mode(home: Path) -> Mode | None:
     """Return the mode that is stored in a log's *home* folder, if any."""
     path = home / ACCESS_FILE
-    return parse_mode(path.read_text("utf-8-sig", "replace"), str(path)) if path.exists() else None
+    return parse_mode(path.read_text("utf-8-sig", "replace"), str(path)) if exists(path) else None
 
 
 def store_mode(home: Path, mode: Mode) -> None:

@@ -10,6 +10,7 @@ from urllib.parse import quote
 from services.common.installation.home_folder import load_or_create_key
 from thidua.atomic_files import write_whole
 from thidua.errors import MalformedError
+from thidua.file_presence import exists
 from thidua.operating_system import sync_folder
 from thidua.signing import Algorithm, SigningKey
 
@@ -44,7 +45,7 @@ class DoorKeyFiles:
 
     def former_keys(self) -> list[str]:
         path = self.folder / FORMER_KEYS
-        return path.read_text(encoding="ascii", errors="replace").split() if path.exists() else []
+        return path.read_text(encoding="ascii", errors="replace").split() if exists(path) else []
 
     def prepare(self, kid: str) -> SigningKey:
         """Return the pending key *kid*, creating it if necessary."""

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.common.installation.home_folder import CHECKPOINT_KEY, RECORD
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat, english
 from thidua.os_errors import os_reason
 from thidua.signing import SigningKey
@@ -98,7 +99,7 @@ class GenesisRecord:
             if listed := read_log_keys(home):
                 return replace(record, archive_vkey=listed[-1].vkey, _listed=listed)
             key = home / "keys" / CHECKPOINT_KEY
-            if record.archive_vkey or not record.origin or not key.exists():
+            if record.archive_vkey or not record.origin or not exists(key):
                 return record
             signer = NoteSigner(record.origin, SigningKey.from_pem(key.read_bytes()))
         except KeyError as error:

@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Final
 
 from thidua.atomic_files import replacing
+from thidua.file_presence import exists
 from thidua.signing import Algorithm, SigningKey
 
 PRIVATE: Final = 0o600
@@ -19,7 +20,7 @@ POLICY_FILE: Final = "policy.txt"
 
 def load_or_create_key(path: Path, algorithm: Algorithm) -> SigningKey:
     """Load the private key at *path*, first creating it with owner-only permissions if it does not exist."""
-    if not path.exists():
+    if not exists(path):
         path.parent.mkdir(parents=True, exist_ok=True)
         # A crash must not leave an empty key, which would never be replaced.
         with replacing(path, mode=PRIVATE) as file:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 from urllib.parse import quote, unquote
 
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE, ORIGIN_FILE
+from thidua.file_presence import glob, is_dir, is_file
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -35,9 +36,9 @@ def key_digests(home: Path) -> str:
 
     The commit point's URL counts as a key, because a restore takes it from the copy of the keys.
     """
-    keys = sorted((home / "keys").glob("*.pem"))
+    keys = glob(home / "keys", "*.pem")
     url_file = commit_point_file(home)
-    if url_file.is_file() and url_file.read_bytes().strip():
+    if is_file(url_file) and url_file.read_bytes().strip():
         keys.append(url_file)
     hashes = [hashlib.sha256(key.read_bytes()).hexdigest() for key in keys]
     return " ".join([*hashes, *sorted(secret_digests(home, home.parent))])
@@ -59,15 +60,15 @@ def secret_digests(home: Path, secrets: Path) -> frozenset[str]:
 
     The digests depend on the services' keys, so that they cannot be used to guess a weak password.
     """
-    if home.name != "founding" or not secrets.is_dir():
+    if home.name != "founding" or not is_dir(secrets):
         return frozenset()
     # The root key and its predecessors may be taken off the machine.
-    keys = sorted(set((home / "keys").glob("*.pem")) - set((home / "keys").glob("root*.pem")))
+    keys = sorted(set(glob(home / "keys", "*.pem")) - set(glob(home / "keys", "root*.pem")))
     secret = b"".join(key.read_bytes() for key in keys)
     return frozenset(
         f"{quote(os.fsencode(path.name))}={hmac.digest(secret, content, 'sha256').hex()}"
         for path in secrets.iterdir()
-        if path.is_file()
+        if is_file(path)
         and os.access(path, os.R_OK)
         and not _NOT_SUPPLIED.fullmatch(path.name)
         and (content := path.read_bytes()).strip()

@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 from pydantic import AwareDatetime, BaseModel, ConfigDict, ValidationError
 
 from thidua.atomic_files import write_whole
+from thidua.file_presence import glob
 from thidua.language import both
 from thidua.ownership import copy_owner
 
@@ -53,7 +54,7 @@ class RetiredSecrets(BaseModel):
 def hash_passwords(secrets: Path) -> dict[str, str]:
     """Return the hash of each generated password in *secrets*, by file name. They are random, so a hash reveals nothing."""
     hashes = {}
-    for path in sorted(path for pattern in _PASSWORD_FILES for path in secrets.glob(pattern)):
+    for path in sorted(path for pattern in _PASSWORD_FILES for path in glob(secrets, pattern)):
         text = path.read_text(encoding="utf-8").strip()
         password = urlsplit(text).password if "://" in text else text
         # This file only repeats redis_operator_password.

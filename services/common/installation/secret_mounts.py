@@ -10,6 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.common.access.mode import ACCESS_FILE
+from thidua.file_presence import exists
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -79,7 +80,7 @@ def link_mounts(folder: Path) -> None:
         target.mkdir(parents=True, exist_ok=True)
         # A machine that awaits a restore may lack keys.
         paths = (folder / secret for secret in secrets)
-        sources = {path.name: path for path in paths if path.exists() or path.parent.name != "keys"}
+        sources = {path.name: path for path in paths if exists(path) or path.parent.name != "keys"}
         for link in target.iterdir():
             if link.name not in sources or not link.samefile(sources[link.name]):
                 link.unlink()

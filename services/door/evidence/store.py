@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Final, Protocol
 from thidua.atomic_files import replacing
 from thidua.client.evidence import pieces, sha256_of
 from thidua.errors import RetryError, StopError
+from thidua.file_presence import exists, glob
 from thidua.file_types import EXTENSIONS
 from thidua.operating_system import sync_folder
 
@@ -189,7 +190,7 @@ class FolderStore:
         """Return the records of which unit submitted which file, for one file or for all, oldest first."""
         return sorted(
             FileUsageRecord.from_json(path.read_bytes())
-            for path in (self.folder / "uses").glob(f"{sha256 or '*'}/*.json")
+            for path in glob(self.folder / "uses", f"{sha256 or '*'}/*.json")
         )
 
     def delete(self, use: FileUsageRecord) -> None:
@@ -198,7 +199,7 @@ class FolderStore:
         records = self.usage_records(use.sha256)
         # The content goes first: after a crash, the remaining record causes another attempt.
         content = self._file_path(use.sha256)
-        if records == [use] and content.exists():
+        if records == [use] and exists(content):
             content.unlink()
             sync_folder(content.parent)
         if use in records:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from services.reporting.projector.rebuild import BATCH_SIZE
 from thidua.errors import LogTrimmedError
+from thidua.file_presence import may_exist
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
 
@@ -35,7 +36,7 @@ async def project_trimmed_entries(
 
 def _open_tile_folder(archive_dir: Path) -> TileFolder:
     public = archive_dir / "archive"
-    if not (public / CHECKPOINT).exists():
+    if not may_exist(public / CHECKPOINT):
         return TileFolder(public, 0)
     return TileFolder(
         public, read_checkpoint(read_inside(public, CHECKPOINT, MOST_NOTE_BYTES)).size

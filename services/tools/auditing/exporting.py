@@ -28,6 +28,7 @@ from services.reporting.queries.open_data import (
 from services.tools.auditing.masking import replay_masked
 from thidua.clock import format_ms
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws
@@ -111,7 +112,7 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
             raise FormatError(file_format)
     if position == 0:
         raise EmptyLogError
-    if to.exists() and any(to.iterdir()):
+    if exists(to) and any(to.iterdir()):
         raise FolderInUseError(to)
     exported = ExportResult(position)
     with _filling(to) as folder, replay_masked(archive, position) as read:
@@ -136,7 +137,7 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
 @contextmanager
 def _filling(to: Path) -> Iterator[Path]:
     """Yield a folder whose content moves into *to* if the block succeeds. Otherwise remove all that was created."""
-    created = [folder for folder in (to, *to.parents) if not folder.exists()]
+    created = [folder for folder in (to, *to.parents) if not exists(folder)]
     try:
         to.mkdir(parents=True, exist_ok=True)
         # It lies inside, because the folder may be a mount point, or the only one that the user can write.

@@ -52,6 +52,7 @@ from thidua.cli.progress import progress_bar
 from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat, join, labelled
 from thidua.tlog.log_keys import LOG_KEYS
 
@@ -153,7 +154,7 @@ def backup(
         )
         check_manual_target(home, settings.backup_dir, folder)
         for target in (folder, keys):
-            if target is not None and os.path.lexists(target):
+            if target is not None and exists(target, follow_symlinks=False):
                 raise TargetExistsError(target)
         if keys is not None:
             check_folders_separate(folder, keys)
@@ -161,7 +162,7 @@ def backup(
         public_files = [
             path
             for path in (home / RECORD, home / LOG_KEYS, policy or home / POLICY_FILE)
-            if path.exists()
+            if exists(path)
         ]
         engine = settings.open_database()
         files = (*public_files, *(configuration or ()))

@@ -19,6 +19,7 @@ from services.tools.keys.files.log_key_trust import (
     read_committed_claims,
 )
 from thidua.errors import ThiduaError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.key_fingerprint import key_fingerprint, read_claimed_policy
 from thidua.tlog.log_keys import read_log_keys
@@ -100,7 +101,7 @@ def load_first_policy(
     backup: Path, genesis_folder: Path, policy_file: Path | None, fingerprint: str | None
 ) -> tuple[Policy, Path | None]:
     """Return the policy to start from, and the backup's genesis record if it comes from there, for the fingerprint to confirm."""
-    if fingerprint is None or (genesis_folder / RECORD).exists():
+    if fingerprint is None or exists(genesis_folder / RECORD):
         try:
             return load_trust_policy(policy_file, genesis_folder, backup), None
         except NotRestoredError as error:

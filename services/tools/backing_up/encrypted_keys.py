@@ -17,6 +17,7 @@ from services.tools.keys.files.encrypted_copy import (
     encrypt_folder,
     read_passphrase,
 )
+from thidua.file_presence import exists
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -61,7 +62,7 @@ def write_encrypted(
 @contextmanager
 def open_keys_copy(copy: Path, passphrase: str | None = None) -> Iterator[Path]:
     """Yield the folder *copy*. If it is encrypted, get its *passphrase* and yield a temporary plain copy instead."""
-    if not (copy / ENCRYPTED_KEYS).exists():
+    if not exists(copy / ENCRYPTED_KEYS):
         yield copy
         return
     # This tells damage from a wrong passphrase.

@@ -50,6 +50,7 @@ from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RejectError, SettingsError
+from thidua.file_presence import exists
 from thidua.language import both, concat, join, labelled, message_of
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
@@ -94,7 +95,7 @@ def run() -> None:
         GenesisRecord.read(settings.home)
         scheduler.require_folder()
         # The caretaker could neither share nor delete another user's files. A share may show any owner.
-        if folder.exists() and os.geteuid() not in {
+        if exists(folder) and os.geteuid() not in {
             folder.stat().st_uid,
             settings.home.stat().st_uid,
         }:
@@ -348,7 +349,7 @@ def confirm_copy(
     place = parse_place(place)
     with exit_on_error():
         GenesisRecord.read(home)
-        if not folder.exists():
+        if not exists(folder):
             raise CopyRejectedError(
                 folder,
                 both(

@@ -31,6 +31,7 @@ from thidua.contracts import SERVICES
 from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError
+from thidua.file_presence import is_file, walk
 from thidua.language import both, concat, labelled
 from thidua.log import Names, read_entry
 from thidua_server.redis_log.redis_log import RedisLog
@@ -185,7 +186,7 @@ async def _count_contents(log: RedisLog, settings: BackupSettings) -> LogContent
         entries=await log.tail(),
         sealed=SealedLog(settings.archive_dir).position,
         waiting=sum((*waiting, *incoming)),
-        evidence=sum(path.is_file() for path in files.rglob("*")) if files else 0,
+        evidence=sum(is_file(path) for path in walk(files)) if files else 0,
     )
 
 

@@ -22,6 +22,7 @@ from services.tools.installing.new_log import (
 )
 from thidua.cli.terminal import echo
 from thidua.errors import ThiduaError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua_server.service.settings import Settings
 from thidua_server.service.store_faults import StoreRefusedError
@@ -45,7 +46,7 @@ def initialise(
         rx_ms = genesis_time_ms(founded_at, settings)
         url = settings.redis_url.get_secret_value()
         if once and is_log_initialised(origin, url, home / RECORD):
-            if not (home / RECORD).exists():
+            if not exists(home / RECORD):
                 asyncio.run(recreate_genesis_record(home, url))
             echo(
                 concat(

@@ -29,6 +29,7 @@ from thidua.contracts.units import InvitationIssued, LogOpened, RecordingOfficeN
 from thidua.deciding.genesis import BY, FirstEntry, Founding, first_entries
 from thidua.deciding.log_index import ChainHead, id_key, recorded_event
 from thidua.errors import ThiduaError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.log import FirstEntries, Names, write_recorded
 from thidua.release import development_warning
@@ -251,7 +252,7 @@ def is_log_initialised(
         return True
     if existing is not None:
         raise LogInUseError(existing)
-    if record.exists():
+    if exists(record):
         raise LogLostError(origin, record, recovery)
     return False
 

@@ -9,6 +9,7 @@ from services.common.installation.founding_record import GenesisRecord
 from services.common.installation.home_folder import POLICY_FILE
 from thidua.atomic_files import write_whole
 from thidua.errors import ThiduaError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.key_fingerprint import key_fingerprint
 from thidua.tlog.policy import write_policy
@@ -35,7 +36,7 @@ def prepare_paper_record(home: Path) -> list[str]:
         ),
     ]
     with suppress(OSError):
-        if not (home / POLICY_FILE).exists():
+        if not exists(home / POLICY_FILE):
             write_whole(home / POLICY_FILE, write_policy(policy).encode())
         lines.append(concat("  ", both("Tệp chính sách", "policy file"), f": {home / POLICY_FILE}"))
     return lines

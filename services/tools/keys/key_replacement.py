@@ -33,6 +33,7 @@ from thidua.clock import LOCAL, WallClock
 from thidua.deciding.log_index import service_source
 from thidua.deciding.root_keys import is_root_key_name
 from thidua.errors import RejectError
+from thidua.file_presence import exists, glob
 from thidua.language import both
 from thidua.ownership import copy_owner
 from thidua.signing import Algorithm, SigningKey
@@ -121,7 +122,7 @@ class KeyReplacement:
     @property
     def is_unfinished(self) -> bool:
         """Whether a new key exists already, because a run was interrupted or another host has made it."""
-        if (self.folder / PENDING_KEY).exists():
+        if exists(self.folder / PENDING_KEY):
             return True
         held = load_held_keys(self.folder, self.log_keys)
         return held is not None and self.archive_key != held.public == self.log_keys[-1]
@@ -131,10 +132,10 @@ class KeyReplacement:
         held = load_held_keys(self.folder, self.log_keys)
         services = [self.folder / f"{service}.pem" for service in SIGNING_SERVICES]
         for path in services:
-            if path.exists() and public_key_in(path) is None:
+            if exists(path) and public_key_in(path) is None:
                 raise KeyFileDamagedError(path)
         pending = self.folder / PENDING_KEY
-        if held is not None and self.is_unfinished and not pending.exists():
+        if held is not None and self.is_unfinished and not exists(pending):
             signer, log_keys = held, self.log_keys
         else:
             signer, log_keys = self._add_key(held, secrets)
@@ -167,7 +168,7 @@ class KeyReplacement:
 
     def _find_server_keys(self) -> Iterator[str]:
         """Yield the public keys of the root and the door. The files count too, because the archive may lack the last entries."""
-        for path in (*self.folder.glob("root*.pem"), self.folder / f"{DOOR}.pem"):
+        for path in (*glob(self.folder, "root*.pem"), self.folder / f"{DOOR}.pem"):
             if spki := public_key_in(path):
                 yield spki
         for key in self.log.registered_keys().values():
@@ -175,7 +176,7 @@ class KeyReplacement:
                 yield key.spki
 
     def _load_or_create(self, path: Path) -> SigningKey:
-        if not self.folder.exists():
+        if not exists(self.folder):
             self.folder.mkdir(mode=0o700)
             copy_owner(self.home, self.folder)
         key = load_or_create_key(path, Algorithm.EDDSA)

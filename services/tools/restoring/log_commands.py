@@ -23,6 +23,7 @@ from services.tools.restoring.steps.clear_alarm import clear_archive_alarm
 from services.tools.restoring.steps.refilling import restore_archived_log
 from thidua.cli.help import command_help
 from thidua.clock import WallClock, format_ms
+from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.redis_log.redis_log import RedisLog
 
@@ -60,7 +61,7 @@ def restore_log(
 
     def give_up_after(position: int) -> None:
         # The installation's read models do not follow another Redis.
-        if redis_url is None or (stores.redis_url_file.exists() and redis_url == stores.redis_url):
+        if redis_url is None or (exists(stores.redis_url_file) and redis_url == stores.redis_url):
             delete_read_models_beyond(stores, position)
 
     restore_archived_log(

@@ -17,6 +17,7 @@ from thidua.audit.newer_key import NEWER_KEY
 from thidua.client.answers import NoVerdictError, foreign_answer, naming_certificate, read_answer
 from thidua.client.retry_after import parse_retry_after
 from thidua.errors import RetryError
+from thidua.file_presence import may_exist
 from thidua.language import both, concat, english
 from thidua.network import Transport
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError, FileNotServedError
@@ -265,7 +266,7 @@ class RemoteArchive:
             return ()
 
     def _count_local_entries(self, folder: Path, policy: Policy) -> int:
-        if not (folder / CHECKPOINT).exists():
+        if not may_exist(folder / CHECKPOINT):
             return 0
         checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
         try:

@@ -14,6 +14,7 @@ from thidua.cli.answers import note
 from thidua.cli.archive_source import is_url
 from thidua.cli.terminal import localised
 from thidua.client.identity import UnsetError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.network import Transport
 from thidua.tlog.key_fingerprint import find_policy, parse_key_fingerprint, require_fingerprint
@@ -74,7 +75,7 @@ def policy_file(settings: Identity, archive: str) -> Path:
     is_configured = bool(settings.values.get("policy"))
     if is_configured:
         path = Path(settings.need("policy"))
-    is_new = not is_configured and not path.exists()
+    is_new = not is_configured and not exists(path)
     if is_new:
         fingerprint = _ask_fingerprint(UnsetError("policy"))
         write_whole(path, write_policy(_find_policy(settings, archive, fingerprint)).encode())

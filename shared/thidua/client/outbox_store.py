@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final
 from thidua.client.outbox_state import Holding, NewerOutboxError
 from thidua.clock import format_instant
 from thidua.errors import StopError
+from thidua.file_presence import exists
 from thidua.journal import (
     Journal,
     JournalDamagedError,
@@ -114,7 +115,7 @@ class OutboxStore:
     @contextmanager
     def _open_connection(self, *, new: bool) -> Iterator[sqlite3.Connection]:
         try:
-            if not self._is_database_created() and (new or self._legacy_journal.path.exists()):
+            if not self._is_database_created() and (new or exists(self._legacy_journal.path)):
                 self._create_database()
             with closing(
                 _connect_to_sqlite(self.path if self._created else ":memory:")
@@ -133,16 +134,11 @@ class OutboxStore:
             raise JournalUnwritableError(self.path, os_reason(error)) from None
 
     def exists(self) -> bool:
-        # Path.exists() takes a folder that this account cannot read for an empty one.
-        try:
-            self.path.stat()
-        except FileNotFoundError, NotADirectoryError:
-            return False
-        return True
+        return exists(self.path)
 
     def _is_database_created(self) -> bool:
-        exists = self.exists()
-        if exists and not self._created:
+        is_present = self.exists()
+        if is_present and not self._created:
             with closing(_connect_to_sqlite(self.path)) as connection:
                 [version] = connection.execute("PRAGMA user_version").fetchone()
                 if version > CORRECTIONS_VERSION:
@@ -152,7 +148,7 @@ class OutboxStore:
                     _add_column(connection, "paper")
                     connection.executescript(_LATER_TABLES)
             self._created = bool(version)
-        self._created = self._created and exists
+        self._created = self._created and is_present
         return self._created
 
     def _create_database(self) -> None:

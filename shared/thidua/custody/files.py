@@ -5,16 +5,14 @@ from __future__ import annotations
 import os
 import tempfile
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from thidua.atomic_files import replacing
 from thidua.errors import RejectError, RetryError
+from thidua.file_presence import glob
 from thidua.given_files import read_file
 from thidua.language import both, concat
 from thidua.operating_system import sync_folder
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _PRIVATE_FOLDER_MODE: Final = 0o700
 MOST_BYTES: Final = 1024 * 1024
@@ -91,8 +89,8 @@ def remove_private(path: Path) -> bool:
     return existed
 
 
-def _temporary_files(path: Path) -> Iterator[Path]:
-    return path.parent.glob(f".{path.name}.*")
+def _temporary_files(path: Path) -> list[Path]:
+    return glob(path.parent, f".{path.name}.*")
 
 
 def _overwrite_and_delete(path: Path) -> bool:

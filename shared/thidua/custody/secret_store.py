@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from thidua.custody.files import read_private, remove_private, write_private
 from thidua.custody.sealing import STRONG, Cost, seal, unseal
+from thidua.file_presence import exists
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -46,7 +47,7 @@ class Keeping:
 
     def has(self, name: str) -> bool:
         """Return whether the document *name* exists."""
-        return (self.folder / name).exists()
+        return exists(self.folder / name)
 
     def forget(self, name: str) -> None:
         """Delete the document *name* if it exists."""

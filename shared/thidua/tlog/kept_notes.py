@@ -7,7 +7,6 @@ a ``.tar.gz`` of the unchanged files under their original names, so any ``tar`` 
 
 from __future__ import annotations
 
-import os
 import re
 import tarfile
 import zlib
@@ -15,6 +14,7 @@ from gzip import compress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.atomic_files import write_whole
+from thidua.file_presence import may_exist
 from thidua.os_errors import os_reason
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES
@@ -116,7 +116,7 @@ class KeptNotes:
         The argument *first* is the log position at which the file's range starts.
         """
         where = self.pack_path(first)
-        if not os.path.lexists(self._archive / where):
+        if not may_exist(self._archive / where, follow_symlinks=False):
             return {}
         return read_notes_from_tarball(
             read_inside(self._archive, where, _MAX_PACK_BYTES), where, first

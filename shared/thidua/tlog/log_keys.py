@@ -11,6 +11,7 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
 from thidua.atomic_files import write_whole
+from thidua.file_presence import exists
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, read_note
 from thidua.tlog.policy import Policy, write_policy
@@ -56,7 +57,7 @@ def names_key(note: bytes, key: NoteKey) -> bool:
 
 def update_policy_file(path: Path, policy: Policy, log_keys: Sequence[NoteKey]) -> None:
     """Save *policy* if there is no file. Otherwise only replace an earlier one of *log_keys*, because witnesses may have been added."""
-    if not path.exists():
+    if not exists(path):
         write_whole(path, write_policy(policy).encode())
         return
     content = stored = path.read_bytes()

@@ -8,6 +8,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua.file_presence import may_exist
 from thidua.language import both, english
 from thidua.log.entry import MAX_ENTRY_BYTES
 from thidua.operating_system import open_untrusted
@@ -249,7 +250,7 @@ class TileFolder:
         self, full: str, width: int, max_bytes: int
     ) -> tuple[str, bytes, int]:
         """Read a Merkle tree file (tile), preferring its complete version; return its path, content and item count."""
-        if width != WIDTH and not os.path.lexists(self.folder / full):
+        if width != WIDTH and not may_exist(self.folder / full, follow_symlinks=False):
             return (
                 full + _partial_suffix(width),
                 self.read(full + _partial_suffix(width), max_bytes),

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.atomic_files import write_whole
+from thidua.file_presence import exists
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.merkle import EMPTY_ROOT, HASH_SIZE, consistent
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint, unsigned
@@ -59,7 +60,7 @@ class Witness:
     def seen(self, origin: str) -> Seen:
         """Return the last size and root signed for the log *origin*; raise :class:`ArchiveFaultError` if the state is corrupt."""
         path = self._state_file_path(origin)
-        if not path.exists():
+        if not exists(path):
             return Seen()
         checkpoint = read_checkpoint(path.read_bytes())
         if not checkpoint.signed_by(self.signer.public)[0]:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Protocol
 
 from thidua.client.access import ACCESS_HEADER
 from thidua.errors import LogTrimmedError
+from thidua.file_presence import may_exist
 from thidua.log.entry import Entry, read_entry
 from thidua.log.names import Names
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -44,7 +45,7 @@ class SealedFolder:
     def folder(self) -> Path:
         """The archive's folder: the ``archive`` subfolder once the writer has created it, otherwise the configured folder."""
         subfolder = self._base_folder / "archive"
-        return subfolder if subfolder.is_dir() else self._base_folder
+        return subfolder if may_exist(subfolder) else self._base_folder
 
     async def bundle(self, index: int) -> list[bytes]:
         """Return the log entries in one bundle, which is a numbered archive file. The last bundle may be incomplete."""

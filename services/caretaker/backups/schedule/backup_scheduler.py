@@ -50,6 +50,7 @@ from services.caretaker.health.backup_marker import FILE as MARKER_FILE
 from services.caretaker.health.backup_marker import as_checked, has_changed, read_marker
 from services.common.installation.home_folder import RECORD
 from services.common.installation.reaching import FolderSilentError, reach
+from thidua.file_presence import may_exist
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
@@ -137,7 +138,7 @@ class BackupScheduler:
             return None
         name = BackupName.parse(marker.folder)
         is_own = name is not None and name.series == schedule.series
-        if is_own and (folder / marker.folder).is_dir():
+        if is_own and may_exist(folder / marker.folder):
             return as_checked(marker, folder)
         return None
 
@@ -147,7 +148,7 @@ class BackupScheduler:
         if state is None or state.saved is None:
             return None
         path = self.settings.require_backup_dir() / str(BackupName(state.saved, schedule.series))
-        if not path.is_dir() or (marker := read_backup_marker(path)) is None:
+        if not may_exist(path) or (marker := read_backup_marker(path)) is None:
             return None
         return as_checked(marker, path.parent)
 

@@ -61,6 +61,7 @@ from thidua.atomic_files import sync_folders
 from thidua.cli.terminal import echo
 from thidua.clock import WallClock
 from thidua.errors import RetryError, StopError
+from thidua.file_presence import exists
 from thidua.garbage_collection import collect_seldom
 from thidua.language import both, concat
 from thidua.tlog.log_keys import LOG_KEYS
@@ -132,7 +133,7 @@ def back_up_change(settings: BackupScheduleSettings, name: BackupName, previous:
     if draft is None:
         draft, replayed = _write_replayed_draft(settings, name, disk_use)
     check_folder(settings.home, folder)
-    if target.exists():
+    if exists(target):
         raise TargetExistsError(target)
     # Before the backup has its name, so that no interruption can make it pass for a regular one.
     record_extra_backup(target, draft.manifest, draft.sha256)
@@ -265,7 +266,7 @@ def copy_to_bucket(settings: BackupScheduleSettings, name: BackupName, now: date
         history = History.of_backup(backup, read_manifest(backup))
         superseded = select_superseded(bucket, name, history, now)
         try:
-            if extra_marker_path(backup).exists():
+            if exists(extra_marker_path(backup)):
                 # The first refusal ends this, because a bucket that locks an object also locks the younger ones.
                 for extra in superseded:
                     bucket.delete_extra(extra)
@@ -289,7 +290,7 @@ def _read_expiry_time(folder: Path, identifier: str, now: datetime) -> ExpiryTim
 def back_up_vault(url: str, folder: Path, name: BackupName) -> None:
     """Back up the vault into *folder* and read the copy back. A vault that was never created is skipped."""
     address = parse_database_url(url)
-    if address.get_backend_name() == "sqlite" and not Path(address.database or "").exists():
+    if address.get_backend_name() == "sqlite" and not exists(Path(address.database or "")):
         if BackupFolder(folder).names():
             raise VaultMissingError(Path(address.database or ""))
         return
@@ -313,7 +314,7 @@ def _configuration_files(settings: BackupScheduleSettings) -> Iterator[Path]:
         settings.home / POLICY_FILE,
         *named,
     ):
-        if not path.exists():
+        if not exists(path):
             continue
         if redact_secrets(text := path.read_text(encoding="utf-8")) == text:
             yield path

@@ -13,6 +13,7 @@ from services.caretaker.backups.mounts import find_mount
 from services.common.installation.founding_record import FOLDER_CONFIRMATION
 from thidua.atomic_files import write_whole
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
@@ -41,9 +42,9 @@ class SameDiskError(RejectError):
 
 def check_other_disk(folder: Path, data_folders: Iterable[Path]) -> None:
     """Raise :class:`SameDiskError` if *folder*, once created, shares its file system with one of the *data_folders*."""
-    existing = next(path for path in (folder, *folder.absolute().parents) if path.exists())
+    existing = next(path for path in (folder, *folder.absolute().parents) if exists(path))
     for data in data_folders:
-        if data.exists() and data.stat().st_dev == existing.stat().st_dev:
+        if exists(data) and data.stat().st_dev == existing.stat().st_dev:
             raise SameDiskError(folder, data)
 
 

@@ -8,6 +8,7 @@ from services.common.installation.home_folder import RECORD
 from services.common.installation.secret_mounts import COMMIT_POINT_FILE
 from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from thidua.errors import RejectError, SettingsError
+from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.bucket import BucketAddress
 
@@ -37,7 +38,7 @@ def check_failover_settings(
     :class:`SettingsError`.
     """
     path = folder / COMMIT_POINT_FILE
-    url = path.read_text(encoding="utf-8").strip() if path.exists() else ""
+    url = path.read_text(encoding="utf-8").strip() if exists(path) else ""
     if hosts and redis.is_given:
         raise SettingsError(
             "REDIS_ADDRESS",
@@ -50,7 +51,7 @@ def check_failover_settings(
                 f"THIDUA_HOSTS needs a commit point in secrets/{COMMIT_POINT_FILE}, or a failover would lose events",
             )
         )
-    if hosts and not (folder / FOUNDING / RECORD).exists():
+    if hosts and not exists(folder / FOUNDING / RECORD):
         raise HostsNotReadyError(
             both(
                 "THIDUA_HOSTS cần các khóa của một sổ đã khởi tạo",

@@ -68,6 +68,7 @@ from services.tools.installing.provisioning.replication import (
     render_server_files,
 )
 from thidua.errors import RejectError
+from thidua.file_presence import exists, glob
 from thidua.language import both, concat
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.log_keys import LOG_KEYS
@@ -165,7 +166,7 @@ def check_log_name(folder: Path, origin: str) -> None:
     Raises :class:`LogNameMismatchError` or :class:`PlaceholderLogNameError`.
     """
     home = folder / FOUNDING
-    if (home / RECORD).exists():
+    if exists(home / RECORD):
         recorded = GenesisRecord.read(home).origin
         if recorded and recorded != origin:
             raise LogNameMismatchError(recorded, origin)
@@ -204,7 +205,7 @@ class SecretsFolder:
         if redis.is_given or urlsplit(stored_url).password != operator:
             self._write_if_changed("redis_url_operator", STORE_UID, operator_url)
         acl_file = self.folder / ACCESS_LIST
-        stored = acl_file.read_text("utf-8") if acl_file.exists() else ""
+        stored = acl_file.read_text("utf-8") if exists(acl_file) else ""
         granted = parse_acl_publishers(stored), parse_acl_subscribers(stored)
         acl = render_redis_acl(passwords, operator, *granted)
         if self.hosts:
@@ -234,7 +235,7 @@ class SecretsFolder:
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
         named = self.folder / ORIGIN_FILE
-        installation = named.read_text("utf-8") if named.exists() else ""
+        installation = named.read_text("utf-8") if exists(named) else ""
         if installation.startswith("sandbox/"):
             # All sandboxes begin with one name, so a digest of a random secret tells them apart.
             installation += f":{sha256(superuser.encode()).hexdigest()[:8]}"
@@ -248,11 +249,11 @@ class SecretsFolder:
     def settle_access_mode(self, stated: Mode | None) -> ModeDecision:
         """Store and return the access mode, given the one that a setting has *stated*. Call this before creating any secret."""
         home = self.folder / FOUNDING
-        if (home / RECORD).exists():
+        if exists(home / RECORD):
             # Releases 0.1.0 and 0.2.0 were always public, and wrote passwords but no file with the log's name.
-            predates_modes = (self.folder / "redis_operator_password").exists() and not (
+            predates_modes = exists(self.folder / "redis_operator_password") and not exists(
                 self.folder / ORIGIN_FILE
-            ).exists()
+            )
             decision = decide_mode(read_mode(home), stated, "public" if predates_modes else None)
         else:
             decision = ModeDecision(stated or read_mode(home) or "members")
@@ -269,9 +270,9 @@ class SecretsFolder:
     def store_log_name(self, origin: str | None) -> None:
         """Store *origin* if it is given, or else the existing log's name, or else a random one."""
         home, stored = self.folder / FOUNDING, self.folder / ORIGIN_FILE
-        if not origin and (home / RECORD).exists():
+        if not origin and exists(home / RECORD):
             origin = GenesisRecord.read(home).origin
-        if not origin and stored.exists():
+        if not origin and exists(stored):
             # A set-up in progress keeps its name, but a discarded sandbox must not pass its own on.
             earlier = stored.read_text(encoding="utf-8")
             origin = None if earlier.startswith("sandbox/") else earlier
@@ -282,7 +283,7 @@ class SecretsFolder:
         if self.hosts:
             return StoreAddress(self.hosts.redis_address(discovery_password), is_given=True)
         stored = self.folder / "redis_url_operator"
-        if stored.exists() and discovery_password in stored.read_text(encoding="utf-8"):
+        if exists(stored) and discovery_password in stored.read_text(encoding="utf-8"):
             return replace(self.redis, is_given=True)
         return self.redis
 
@@ -299,16 +300,16 @@ class SecretsFolder:
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             self._chown(folder, APPLICATION_UID)
         # An existing log would not know these keys, and its root key may have been taken off the machine.
-        if not (home / RECORD).exists():
+        if not exists(home / RECORD):
             load_or_create_key(keys / "root.pem", Algorithm.ES256)
             for name in (*(f"{service}.pem" for service in SIGNING_SERVICES), CHECKPOINT_KEY):
                 load_or_create_key(keys / name, Algorithm.EDDSA)
         # Files that were copied from a backup of the keys belong to root, and the caretaker reads the record.
         public = (home / name for name in (RECORD, POLICY_FILE, LOG_KEYS, RETIRED_FILE))
-        for path in (*keys.glob("*.pem"), *filter(Path.exists, public)):
+        for path in (*glob(keys, "*.pem"), *filter(exists, public)):
             self._chown(path, APPLICATION_UID)
         # Verification starts from the first root key, which root.pem no longer holds once it is replaced.
-        if (home / RECORD).exists():
+        if exists(home / RECORD):
             self._write_if_changed("root_spki", APPLICATION_UID, GenesisRecord.read(home).root_spki)
         else:
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
@@ -335,7 +336,7 @@ class SecretsFolder:
     ) -> str:
         path = self.folder / name
         # An empty file means that an earlier run was killed between creating and writing it.
-        if not path.exists() or not path.stat().st_size:
+        if not exists(path) or not path.stat().st_size:
             self._write_secret(path, make())
             # In its container this process may not change the mode of a file that it has given away.
             if path.stat().st_mode & 0o777 != mode:
@@ -345,7 +346,7 @@ class SecretsFolder:
 
     def _write_if_changed(self, name: str, owner: int, content: str) -> None:
         path = self.folder / name
-        if not path.exists() or path.read_text(encoding="utf-8") != content:
+        if not exists(path) or path.read_text(encoding="utf-8") != content:
             self._write_secret(path, content)
         self._chown(path, owner)
 

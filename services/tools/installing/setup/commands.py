@@ -47,6 +47,7 @@ from thidua.client.invitation_link import InvitationLink
 from thidua.client.key_request import KeyRequest
 from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2, KeyRevoked
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat, join
 from thidua.network import Transport
 from thidua_server.service.embedded_redis import LOOPBACK
@@ -158,7 +159,7 @@ def set_up(
         FOUNDED_AT: founded_at,
     }
     given = {setting: value for setting, value in options.items() if value}
-    if name or (home / RECORD).exists() or asyncio.run(existing_log_name(redis_url)):
+    if name or exists(home / RECORD) or asyncio.run(existing_log_name(redis_url)):
         code = authority or code_from_name(name)
         initialise(
             settings.origin,

@@ -9,6 +9,7 @@ from services.caretaker.backups.verified_log import KeyMismatchError
 from services.common.installation.home_folder import CHECKPOINT_KEY, POLICY_FILE, PRIVATE
 from thidua.atomic_files import replacing, write_whole
 from thidua.errors import MalformedError
+from thidua.file_presence import exists
 from thidua.ownership import copy_owner
 from thidua.tlog.log_keys import LOG_KEYS, update_policy_file, write_log_keys
 from thidua.tlog.policy import Policy
@@ -28,7 +29,7 @@ def load_held_keys(folder: Path, log_keys: Sequence[NoteKey]) -> NoteSigner | No
     They may all be former ones. Raise :class:`KeyMismatchError` if one is not among *log_keys*.
     """
     path = folder / CHECKPOINT_KEY
-    if not path.exists():
+    if not exists(path):
         return None
     try:
         signer = parse_checkpoint_signer(log_keys[-1].name, path.read_bytes())

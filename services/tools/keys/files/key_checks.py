@@ -17,6 +17,7 @@ from thidua.client.receipts import DOOR
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import service_key_id, service_source
 from thidua.deciding.service_keys import find_service_kid
+from thidua.file_presence import exists
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
@@ -82,7 +83,7 @@ class CheckedKeys:
 def find_genesis_folder(keys: Path) -> Path:
     """Return the folder that contains the log's initialisation record: *keys* itself or its subfolder ``founding/``."""
     subfolder = keys / "founding"
-    return subfolder if (subfolder / RECORD).exists() else keys
+    return subfolder if exists(subfolder / RECORD) else keys
 
 
 def check_keys(
@@ -106,7 +107,7 @@ def check_keys(
     for service in SERVICES:
         path = folder / f"{service}.pem"
         spki = public_key_in(path)
-        if path.exists() and not find_service_kid(
+        if exists(path) and not find_service_kid(
             restoration.registered_keys(), service, spki or ""
         ):
             if spki is None or not may_be_new:
@@ -117,12 +118,12 @@ def check_keys(
         warnings.append(_INACTIVE_DOOR_KEY)
     root_key = root_key or folder / "root.pem"
     root = restoration.load_root_key(root_key)
-    if root is None and root_key.exists():
+    if root is None and exists(root_key):
         warnings.append(_INACTIVE_ROOT_KEY)
     if root is not None and root.verifying_key.spki != public_key_in(root_key):
         warnings.append(_FORMER_ROOT_KEY)
     names = (f"{service}.pem" for service in SIGNING_SERVICES)
-    missing = [name for name in names if not (folder / name).exists()]
+    missing = [name for name in names if not exists(folder / name)]
     if signer is None:
         missing.append(CHECKPOINT_KEY)
     return CheckedKeys(folder, root, tuple(missing), tuple(warnings), signer)
@@ -152,7 +153,7 @@ def _check_door_key(files: DoorKeyFiles, restoration: LogToRestore, *, may_be_ne
         key for key in restoration.registered_keys().values() if key.owner == service_source(DOOR)
     ]
     # A log created before the door published events of its own has no key registered for it.
-    if not keys or not files.current.exists():
+    if not keys or not exists(files.current):
         return True
     spki = public_key_in(files.current)
     is_known = not {key.spki for key in keys}.isdisjoint([spki, *files.former_keys()])

@@ -18,6 +18,7 @@ from thidua.client.answers import NoVerdictError, has_fields, naming_certificate
 from thidua.client.door_client import Publisher, unreachable_error
 from thidua.client.identity import KeyFileError, read_key
 from thidua.errors import RejectError, RetryError
+from thidua.file_presence import exists, is_dir
 from thidua.language import both, concat
 from thidua.network import Transport
 
@@ -113,14 +114,14 @@ def open_root_key(home: Path, given: Path | None, passphrase: str | None = None)
         yield home / "keys" / ROOT_KEY_FILE
         return
     folder = given.parent if given.name == ENCRYPTED_KEYS else given
-    if not folder.is_dir():
+    if not is_dir(folder):
         yield given
         return
     with ExitStack() as stack:
-        if (folder / ENCRYPTED_KEYS).exists():
+        if exists(folder / ENCRYPTED_KEYS):
             folder = stack.enter_context(decrypted(folder, passphrase or read_passphrase(folder)))
         places = (folder / "founding" / "keys", folder / "keys", folder)
-        files = [place / ROOT_KEY_FILE for place in places if (place / ROOT_KEY_FILE).exists()]
+        files = [place / ROOT_KEY_FILE for place in places if exists(place / ROOT_KEY_FILE)]
         if not files:
             raise RootKeyAbsentError(given)
         yield files[0]
@@ -128,7 +129,7 @@ def open_root_key(home: Path, given: Path | None, passphrase: str | None = None)
 
 def require_root_key(path: Path) -> None:
     """Raise :class:`RootKeyAbsentError` if there is no file at *path*."""
-    if not path.exists():
+    if not exists(path):
         raise RootKeyAbsentError(path)
 
 

@@ -42,6 +42,7 @@ from thidua.cli.answers import note
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo, localised
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat, join
 
 if TYPE_CHECKING:
@@ -113,7 +114,7 @@ def replace_keys(
             )
         elif earlier := describe_last_replacement(system.home):
             echo(earlier)
-            if (folder / ENCRYPTED_KEYS).exists():
+            if exists(folder / ENCRYPTED_KEYS):
                 _repeat_result(system)
                 return
         with system.locked():
@@ -154,7 +155,7 @@ def _pauses(system: System, progress: Progress) -> bool:
 
 def _check_folder(system: System, folder: Path) -> None:
     """Refuse, before anything changes, what would keep the copy from being written or recorded."""
-    if os.path.lexists(folder) or not os.access(folder.parent, os.W_OK):
+    if exists(folder, follow_symlinks=False) or not os.access(folder.parent, os.W_OK):
         raise UnusableFolderError(folder)
     backups = BackupScheduleSettings.from_environment().require_backup_dir()
     for other in (backups, system.home.parent):
@@ -173,7 +174,7 @@ def _begin(
     with ExitStack() as stack:
         old_passphrase = None
         if root_key is not None and (
-            root_key.name == ENCRYPTED_KEYS or (root_key / ENCRYPTED_KEYS).exists()
+            root_key.name == ENCRYPTED_KEYS or exists(root_key / ENCRYPTED_KEYS)
         ):
             old_passphrase = read_passphrase(root_key)
         source = stack.enter_context(open_root_key(home, root_key, old_passphrase))
@@ -183,7 +184,7 @@ def _begin(
                 raise RootKeyInactiveError(root_key or source, replacement.record.authority)
         progress = begun or Progress(
             log_keys=len(replacement.log_keys),
-            keeps_root_key=(home / "keys" / ROOT_KEY_FILE).exists(),
+            keeps_root_key=exists(home / "keys" / ROOT_KEY_FILE),
         )
         echo(
             join("\n", ("", *describe_plan(system, folder, keeps_root_key=progress.keeps_root_key)))

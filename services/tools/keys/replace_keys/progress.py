@@ -9,6 +9,7 @@ from pydantic import BaseModel, ConfigDict
 
 from services.common.installation.founding_record import UNFINISHED_REPLACEMENT
 from thidua.atomic_files import write_whole
+from thidua.file_presence import exists
 from thidua.ownership import copy_owner
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ class Progress(BaseModel):
     @classmethod
     def read(cls, home: Path) -> Self | None:
         path = home / UNFINISHED_REPLACEMENT
-        return cls.model_validate_json(path.read_bytes()) if path.exists() else None
+        return cls.model_validate_json(path.read_bytes()) if exists(path) else None
 
     def reach(self, stage: Stage, home: Path) -> Self:
         """Record that *stage* is complete."""

@@ -23,6 +23,7 @@ from thidua.client.key_request import KeyRequest
 from thidua.client.receipts import DOOR_KID
 from thidua.contracts.units import InvitationRevoked, KeyRevoked
 from thidua.deciding.root_keys import is_root_key_name
+from thidua.file_presence import exists, glob
 from thidua.operating_system import sync_folder
 from thidua.ownership import copy_owner
 from thidua.signing import Algorithm
@@ -41,8 +42,8 @@ _REASON: Final = "Thay mọi khóa của máy chủ"
 
 def fetch_root_keys(source: Path, folder: Path) -> None:
     """Add to the key *folder*, as former root keys, the file *source* and those beside it that the folder lacks."""
-    for path in (*sorted(source.parent.glob("root-*.pem")), source):
-        if public_key_in(path) not in {None, *map(public_key_in, folder.glob("root*.pem"))}:
+    for path in (*glob(source.parent, "root-*.pem"), source):
+        if public_key_in(path) not in {None, *map(public_key_in, glob(folder, "root*.pem"))}:
             target = _unused_file(folder)
             write_whole(target, path.read_bytes())
             target.chmod(0o600)
@@ -50,7 +51,7 @@ def fetch_root_keys(source: Path, folder: Path) -> None:
 
 
 def delete_root_keys(folder: Path) -> None:
-    for path in folder.glob("root*.pem"):
+    for path in glob(folder, "root*.pem"):
         path.unlink()
     sync_folder(folder)
 
@@ -64,7 +65,7 @@ def find_former_root_kids(log: LogToRestore, home: Path) -> set[str]:
 
 def _unused_file(folder: Path) -> Path:
     paths = (folder / f"root-{number}.pem" for number in count(1))
-    return next(path for path in paths if not path.exists())
+    return next(path for path in paths if not exists(path))
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,6 +20,7 @@ from services.tools.restoring.steps.committed_log import configured_commit_point
 from thidua.cli.answers import note
 from thidua.cli.progress import progress_bar
 from thidua.cli.terminal import echo
+from thidua.file_presence import exists
 from thidua.language import both, join
 
 if TYPE_CHECKING:
@@ -97,7 +98,7 @@ def finish(system: System, progress: Progress, copy: NewCopy) -> None:
 
 def _copy_keys(home: Path, origin: str, copy: NewCopy) -> None:
     # An interrupted run may have written it.
-    if not copy.folder.exists():
+    if not exists(copy.folder):
         settings = os.environ.get("THIDUA_CONFIGURATION")  # noqa: TID251 - describes this process
         write_encrypted(
             home.parent, copy.folder, origin, Path(settings) if settings else None, copy.passphrase

@@ -27,6 +27,7 @@ from services.tools.running.serve.deployment import deployment
 from services.tools.running.serve.settings import repair_environment, service_environment
 from thidua.cli.answers import note
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both, concat, join
 
 if TYPE_CHECKING:
@@ -192,7 +193,7 @@ class ComposeSystem:
     def _is_bundled(self, name: str) -> bool:
         # Only the file of a bundled store is ever deleted.
         path = self.secrets / name
-        return not path.exists() or is_bundled(path.read_text(encoding="utf-8"))
+        return not exists(path) or is_bundled(path.read_text(encoding="utf-8"))
 
     def locked(self) -> AbstractContextManager[None]:
         # The script holds the lock from its start.

@@ -43,6 +43,7 @@ from thidua.cli.terminal import LANGUAGE_VARIABLE, echo, localised
 from thidua.cli.verify import EXIT_FAILS
 from thidua.clock import WallClock
 from thidua.errors import RejectError, ThiduaError
+from thidua.file_presence import exists, is_file
 from thidua.language import both, concat
 from thidua.temporary import temporary_folder
 from thidua.tlog.faults import ArchiveFaultError
@@ -230,7 +231,7 @@ def recover(
             findings=findings,
             own_log=None if rehearse else verify_own_log(site.stores, findings, copy),
             folders=folders,
-            has_vault=not rehearse and site.stores.vault.exists(),
+            has_vault=not rehearse and exists(site.stores.vault),
         )
         plan = make_plan(request, scratch)
         if rehearse:
@@ -255,8 +256,8 @@ def _sort_paths(
     """Return the copy of the keys and the backup. On a machine that has its keys, a single path may be either."""
     if first is None:
         return None, None
-    folder = first.parent if first.is_file() else first
-    if second is None and (site.stores.home / RECORD).exists() and not is_keys_copy(folder):
+    folder = first.parent if is_file(first) else first
+    if second is None and exists(site.stores.home / RECORD) and not is_keys_copy(folder):
         return None, str(first)
     return folder.absolute(), second
 

@@ -10,13 +10,14 @@ import typer
 from services.caretaker.backups.manifest import SETTINGS_COPY
 from services.common.installation.exits import exit_on_error
 from services.tools.restoring.recover.keys_copy import open_keys
+from thidua.file_presence import is_file
 
 
 def print_settings(keys: Path) -> None:
     """Print the settings in the copy *keys*, or nothing if it has none."""
     with exit_on_error(), open_keys(keys, None) as copy:
         settings = copy.folder / SETTINGS_COPY
-        if settings.is_file():
+        if is_file(settings):
             sys.stdout.buffer.write(settings.read_bytes())
 
 

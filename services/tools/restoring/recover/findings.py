@@ -13,6 +13,7 @@ from services.tools.restoring.steps.unfinished_restore import unfinished_positio
 from thidua.contracts.units import LogOpened
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import StopError
+from thidua.file_presence import exists, is_file
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash, root_of
@@ -136,21 +137,21 @@ def read_files(site: Site) -> Findings:
     unfinished = unfinished_position(site.archive)
     sealed = 0
     root = b""
-    if unfinished is None and (stores.archive.public / TILES).exists():
+    if unfinished is None and exists(stores.archive.public / TILES):
         try:
             files = stores.archive.tile_folder()
             sealed = files.size
             root = files.root()
         except (ArchiveFaultError, ArchiveUnreadableError) as fault:
             raise ArchiveDamagedError(stores, fault) from None
-    if unfinished is None and bool(sealed) != (stores.archive.public / TILES).exists():
+    if unfinished is None and bool(sealed) != exists(stores.archive.public / TILES):
         raise ArchiveDamagedError(stores, both("thiếu tệp", "a file is missing"))
     return Findings(
         sealed=sealed,
         root=root,
         redis=None if site.stores.may_have_redis_data else RedisPart(),
-        missing_keys=tuple(name for name in _KEY_FILES if not (stores.home / name).exists()),
-        settings=site.settings_file.read_bytes() if site.settings_file.is_file() else None,
+        missing_keys=tuple(name for name in _KEY_FILES if not exists(stores.home / name)),
+        settings=site.settings_file.read_bytes() if is_file(site.settings_file) else None,
         unfinished=unfinished,
         mark=Outcome.read(site.archive / RECOVERY_MARK),
     )

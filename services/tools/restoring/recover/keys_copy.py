@@ -28,6 +28,7 @@ from services.tools.keys.files.root_key import ROOT_KEY_FILE
 from services.tools.restoring.steps.restore_files import copy_file
 from thidua.atomic_files import sync_folders
 from thidua.errors import RejectError
+from thidua.file_presence import exists, is_file
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
@@ -91,7 +92,7 @@ class KeysCopy:
     @property
     def root_key(self) -> Path:
         own = self.home / "keys" / ROOT_KEY_FILE
-        return own if own.exists() else self.machines_root_key or own
+        return own if exists(own) else self.machines_root_key or own
 
     @property
     def policy_file(self) -> Path | None:
@@ -105,7 +106,7 @@ class KeysCopy:
 
     def read_secret(self, name: str) -> str:
         path = self.folder / name
-        return path.read_text(encoding="utf-8").strip() if path.is_file() else ""
+        return path.read_text(encoding="utf-8").strip() if is_file(path) else ""
 
     def check_fits(self, secrets: Path) -> None:
         """Raise :class:`OtherKeysError` if the folder *secrets* has other keys, or those of another log."""
@@ -114,7 +115,7 @@ class KeysCopy:
             is_key = relative.parts[0] == FOUNDING and (
                 source.suffix == ".pem" or source.name == RECORD
             )
-            if is_key and target.exists() and target.read_bytes() != source.read_bytes():
+            if is_key and exists(target) and target.read_bytes() != source.read_bytes():
                 raise OtherKeysError(target)
 
     def install(self, secrets: Path) -> None:
@@ -127,7 +128,7 @@ class KeysCopy:
         folders = set()
         for source, relative in self._files():
             target = secrets / relative
-            if not target.exists():
+            if not exists(target):
                 for parent in reversed(relative.parents):
                     (secrets / parent).mkdir(mode=0o700, exist_ok=True)
                     folders.add(secrets / parent)
@@ -155,7 +156,7 @@ def _mode_of(relative: Path) -> int:
 
 
 def is_keys_copy(folder: Path) -> bool:
-    return (folder / ENCRYPTED_KEYS).exists() or (find_genesis_folder(folder) / RECORD).exists()
+    return exists(folder / ENCRYPTED_KEYS) or exists(find_genesis_folder(folder) / RECORD)
 
 
 @contextmanager
@@ -165,6 +166,6 @@ def open_keys(given: Path, policy: Path | None) -> Iterator[KeysCopy]:
         raise NoKeysError(given)
     with open_keys_copy(given) as folder:
         # A folder of secrets that was copied by hand has no manifest, or that of an older copy.
-        if (folder / MANIFEST).exists() and not (folder / MOUNTS).exists():
+        if exists(folder / MANIFEST) and not exists(folder / MOUNTS):
             check_files(folder, read_keys_manifest(folder).files)
         yield KeysCopy(folder, policy)

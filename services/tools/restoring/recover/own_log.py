@@ -23,6 +23,7 @@ from services.tools.restoring.steps.restore_files import NotEmptyError
 from thidua.cli.progress import progress_bar
 from thidua.clock import from_ms
 from thidua.errors import RejectError
+from thidua.file_presence import glob
 from thidua.language import both, concat
 from thidua.log import read_entry
 from thidua.tlog.faults import ArchiveUnreadableError
@@ -90,7 +91,7 @@ def check_redis_belongs(stores: Stores, redis: RedisPart, keys: KeysCopy) -> Non
 def _check_no_files(stores: Stores) -> None:
     """Refuse the evidence files and mail addresses of a machine on which nothing says whose they are."""
     evidence = stores.root / "evidence"
-    if any(evidence.glob("files/*")):
+    if any(glob(evidence, "files/*")):
         raise NotEmptyError(str(evidence))
     if has_addresses(stores.root / "notifications"):
         raise NotEmptyError(str(stores.root / "notifications"))

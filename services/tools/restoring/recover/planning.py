@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -38,6 +39,7 @@ from services.tools.restoring.steps.committed_log import configured_commit_point
 from thidua.cli.answers import note
 from thidua.clock import WallClock
 from thidua.errors import RejectError
+from thidua.file_presence import exists, is_dir, may_exist
 from thidua.language import both, concat
 from thidua_server.service.bucket import BucketUnavailableError
 
@@ -108,7 +110,7 @@ class Request:
 def choose_vault_backup(given: Path) -> Path:
     """Return the vault's backup, or the newest in a folder of them, once it has passed its check."""
     backup = given
-    if not ((given / MANIFEST).exists() or (given / SUM).exists()):
+    if not (exists(given / MANIFEST) or exists(given / SUM)):
         names = oldest_first(BackupFolder(given).names(), WallClock().now())
         if not names:
             raise NoVaultBackupError(given)
@@ -122,7 +124,7 @@ def make_plan(request: Request, scratch: Path) -> Plan:
     with configured_commit_point(keys.origin) as commit_point:
         trust = trust_commit_point(keys.policy, keys.home, commit_point)
     choice = _choose_if_any(request, trust, scratch, has_commit_point=commit_point is not None)
-    has_root_key = keys.root_key.exists() if choice is None else choice.has_root_key
+    has_root_key = exists(keys.root_key) if choice is None else choice.has_root_key
     restored_keys = None if choice is None else choice.keys
     log = request.own_log
     if log is not None and not request.findings.gives_way_to(choice.leaves if choice else None):
@@ -172,7 +174,7 @@ def _find_passed_over(request: Request, choice: Choice | None, scratch: Path) ->
     named = Path(request.backup).expanduser().absolute()
     sources: list[Source] = [FolderSource(named.parent)] if is_backup(named) else []
     with suppress(FolderSilentError):
-        if (own := request.folders.all) and own != named and reach(own, own.is_dir):
+        if (own := request.folders.all) and own != named and reach(own, partial(may_exist, own)):
             sources.append(FolderSource(own))
     with ExitStack() as stack:
         if (address := BackupScheduleSettings.from_environment().bucket_address) is not None:
@@ -239,11 +241,15 @@ def _choose(request: Request, trust: BackupTrust, scratch: Path) -> Choice:
     places: dict[str, Source] = {}
     if request.backup is not None:
         folder = Path(request.backup).expanduser().absolute()
-        if reach(folder, folder.is_dir):
+        if reach(folder, partial(is_dir, folder)):
             return choose_backup(FolderSource(folder), folder, keys, trust, scratch, now)
         if (named := BackupName.parse(request.backup)) is None:
             raise NoBackupError(folder, keys.origin)
-    elif (own := request.folders.all) and reach(own, own.is_dir) and FolderSource(own).names():
+    elif (
+        (own := request.folders.all)
+        and reach(own, partial(is_dir, own))
+        and FolderSource(own).names()
+    ):
         places[str(own)] = FolderSource(own)
     with ExitStack() as stack:
         if (address := BackupScheduleSettings.from_environment().bucket_address) is not None:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final, Self
 from dotenv import dotenv_values
 
 from thidua.errors import RejectError
+from thidua.file_presence import is_file
 from thidua.given_files import read_file
 from thidua.language import both, concat
 
@@ -63,8 +64,8 @@ class SiteSettings:
 
 def choose_settings(site: Site | None, given: Path | None, default: Path) -> SiteSettings:
     """Return the settings that the *site* already has, or else the *given* ones, or else the *default* if it exists."""
-    if site is None or not site.settings_file.is_file():
-        if given is None and not default.is_file():
+    if site is None or not is_file(site.settings_file):
+        if given is None and not is_file(default):
             return SiteSettings()
         return SiteSettings.read(given or default)
     own = replace(SiteSettings.read(site.settings_file), name=site.settings_name)

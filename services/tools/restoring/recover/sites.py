@@ -30,6 +30,7 @@ from services.tools.running.serve.site_address import CERTIFICATE, LISTEN
 from thidua.atomic_files import write_whole
 from thidua.cli.answers import note
 from thidua.cli.terminal import echo, localised
+from thidua.file_presence import exists
 from thidua.language import Bilingual, both, concat
 from thidua_server.service.embedded_redis import LOOPBACK
 
@@ -252,7 +253,7 @@ class ComposeSite:
     @contextmanager
     def asking_redis(self) -> Iterator[bool]:
         # Without a record, the start of Redis would make the keys of a new log.
-        has_secrets = (self.stores.home / RECORD).exists() and self.stores.redis_url_file.exists()
+        has_secrets = exists(self.stores.home / RECORD) and exists(self.stores.redis_url_file)
         if has_secrets:
             self._host.ask("start_redis")
         yield has_secrets
@@ -270,7 +271,7 @@ class ComposeSite:
             )
         )
         self._host.ask("stop")
-        if not (self.secrets / "postgres_password").exists():
+        if not exists(self.secrets / "postgres_password"):
             self._host.ask("delete_database")
         keys.install(self.secrets)
         self.write_settings(settings)

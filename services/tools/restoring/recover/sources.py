@@ -22,6 +22,7 @@ from services.caretaker.backups.vault_backup import FILE as VAULT_FILE
 from services.common.installation.home_folder import RECORD
 from thidua.clock import LOCAL
 from thidua.errors import RejectError
+from thidua.file_presence import exists, is_dir
 from thidua.language import both
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import CHECKPOINT, read_inside
@@ -66,7 +67,7 @@ def read_checked(source: Source, name: str, file: ManifestFile) -> bytes:
 
 def is_backup(folder: Path) -> bool:
     """Return whether *folder* is a log's backup, even a damaged one. Many other programs write a ``manifest.json``."""
-    if sum((folder / part).exists() for part in _PARTS) > 1:
+    if sum(exists(folder / part) for part in _PARTS) > 1:
         return True
     try:
         read_manifest(folder)
@@ -104,12 +105,12 @@ class FolderSource:
             # One that has lost its manifest, or cannot be opened, still counts, as a damaged one.
             has_backups_name = BackupName.parse(child.name) is not None
             try:
-                if not child.is_dir():
+                if not is_dir(child):
                     continue
                 os.scandir(child).close()
                 if child == self.path / _SCHEDULED:
                     yield from self._find_backups(child)
-                elif is_backup(child) or (has_backups_name and not (child / VAULT_FILE).exists()):
+                elif is_backup(child) or (has_backups_name and not exists(child / VAULT_FILE)):
                     yield child
             except OSError:
                 if has_backups_name or child == self.path / _SCHEDULED:
@@ -175,7 +176,7 @@ class SeveralSources:
 def private_download_folder(parent: Path) -> Path:
     """Return this user's place for unfinished downloads in *parent*, which other users may write to as well."""
     folder = parent / f"thidua-download-{os.geteuid()}"
-    if os.path.lexists(folder) and folder.lstat().st_uid != os.geteuid():
+    if exists(folder, follow_symlinks=False) and folder.lstat().st_uid != os.geteuid():
         raise RejectError(f"{folder}: " + both("thuộc người dùng khác", "belongs to another user"))
     return folder
 

@@ -18,6 +18,7 @@ from services.common.installation.key_digests import key_digests
 from services.common.installation.reaching import FolderSilentError, reach
 from services.tools.keys.files.root_key import ROOT_KEY_FILE
 from services.tools.restoring.recover.next_steps import Surroundings
+from thidua.file_presence import exists
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -59,10 +60,10 @@ def survey(site: Site, settings: SiteSettings, keys: KeysCopy, copy: Path | None
     )
     return Surroundings(
         is_members_only=read_mode(site.stores.home) != "public",
-        has_root_key=(stores.home / "keys" / ROOT_KEY_FILE).exists(),
-        has_vault=stores.vault.exists(),
+        has_root_key=exists(stores.home / "keys" / ROOT_KEY_FILE),
+        has_vault=exists(stores.vault),
         keeps_backups_elsewhere=bool(has_bucket) or is_confirmed(stores.home),
         unconfirmed_folder=None if is_confirmed(stores.home) else outside,
         unconfirmed_keys=str(copy) if copy and is_asked else None,
-        copy_with_root_key=str(copy) if copy and keys.root_key.exists() else None,
+        copy_with_root_key=str(copy) if copy and exists(keys.root_key) else None,
     )

@@ -16,6 +16,7 @@ from services.common.installation.founding_record import GenesisRecord
 from services.tools.keys.files.checkpoint_key_file import load_held_keys
 from services.tools.restoring.repair.stores import read_or_empty
 from thidua.errors import ThiduaError
+from thidua.file_presence import exists, glob
 from thidua.language import both
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.kept_notes import PACK, KeptNotes
@@ -84,7 +85,7 @@ def check_archive(stores: Stores) -> Iterator[Damage]:
     # A running archive moves its files, and checks them itself.
     if stores.is_running() or not stores.is_same_log(stores.home):
         return
-    if (public / LOG_KEY).exists():
+    if exists(public / LOG_KEY):
         key = write_log_key(_oldest_signing_key(stores))
         content = (public / LOG_KEY).read_bytes()
         if content != key and key.startswith(content.rstrip(b"\0")):
@@ -137,14 +138,14 @@ def rebuild_tree(stores: Stores) -> None:
             _replace_if_different(stores, path.relative_to(scratch), path.read_bytes())
     for copy in copies[:1]:
         for relative in _note_files(copy.folder):
-            if not (public / relative).exists():
+            if not exists(public / relative):
                 _restore_note(stores, relative)
     _replace_if_different(stores, Path(CHECKPOINT), checkpoint.note.encode())
 
 
 def _find_damage_in_tree(stores: Stores) -> str | None:
     public = stores.archive.public
-    if not (public / CHECKPOINT).exists() and not _note_files(public):
+    if not exists(public / CHECKPOINT) and not _note_files(public):
         return None
     checkpoint = _signed_checkpoint(stores, public / CHECKPOINT)
     if checkpoint is None:
@@ -218,7 +219,7 @@ def _note_files(public: Path) -> list[Path]:
     return [
         path.relative_to(public)
         for folder in (KEPT, FINGERPRINTS)
-        for path in sorted((public / folder).glob("*"))
+        for path in glob(public / folder, "*")
         if path.name.removesuffix(PACK).isdecimal()
     ]
 

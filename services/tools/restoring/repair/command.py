@@ -24,6 +24,7 @@ from services.tools.restoring.repair.stores import Stores
 from services.tools.restoring.steps.restore_log import validate_reason
 from thidua.cli.help import command_help
 from thidua.cli.terminal import echo
+from thidua.file_presence import glob
 from thidua.language import both, concat
 
 if TYPE_CHECKING:
@@ -95,7 +96,7 @@ def repair(
             raise typer.BadParameter(both("hãy dừng hệ thống trước", "stop the system first"))
         # Otherwise a repair would give up data that a backup has.
         for folder in (stores.backups_dir, stores.vault_backups_dir):
-            reach(folder, folder.exists)
+            reach(folder, partial(glob, folder, "*"))
         # Only the first run reads the keys, so a passphrase is asked for once.
         if keys is not None and before_redis:
             stores = replace(stores, keys_copy=stack.enter_context(open_keys_copy(keys)))

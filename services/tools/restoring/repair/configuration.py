@@ -23,6 +23,7 @@ from services.common.installation.secret_mounts import (
 from services.tools.installing.new_log import SIGNING_SERVICES
 from services.tools.keys.files.key_checks import find_genesis_folder
 from services.tools.restoring.repair.stores import read_or_empty
+from thidua.file_presence import exists, glob, is_file
 from thidua.language import both, concat
 from thidua.tlog.policy import write_policy
 
@@ -44,12 +45,12 @@ def check_record(stores: Stores) -> Iterator[Damage]:
     if not stores.is_same_log(stores.home):
         repair = partial(_restore_record, stores)
         path = stores.home / RECORD
-        is_lost = not (path.exists() or (stores.home / "keys" / CHECKPOINT_KEY).exists())
+        is_lost = not (exists(path) or exists(stores.home / "keys" / CHECKPOINT_KEY))
         yield Damage(path, repair, NOTHING, needs_keys=not stores.backups(), is_lost=is_lost)
         return
     record = GenesisRecord.read(stores.home)
     path = stores.home / POLICY_FILE
-    if record.archive_vkey and path.exists():
+    if record.archive_vkey and exists(path):
         policy = write_policy(record.policy()).encode()
         if _is_damaged_text(path.read_bytes(), policy):
             yield Damage(path, partial(stores.replace, path, policy))
@@ -61,17 +62,17 @@ def check_secrets(stores: Stores) -> Iterator[Damage]:
     keys = [folder / f"{service}.pem" for service in SIGNING_SERVICES]
     keys.append(folder / CHECKPOINT_KEY)
     # If all keys are lost, the restore comes first, and they are replaced afterwards.
-    if not any(path.exists() for path in (*keys, stores.archive.public)):
+    if not any(exists(path) for path in (*keys, stores.archive.public)):
         keys = []
     # The root key may have been taken off the machine.
-    for path in (*keys, *folder.glob("root.pem")):
+    for path in (*keys, *glob(folder, "root.pem")):
         if public_key_in(path) is None:
             repair = partial(_restore_secret, stores, path, f"keys/{path.name}", public_key_in)
-            yield Damage(path, repair, NOTHING, needs_keys=True, is_lost=not path.exists())
+            yield Damage(path, repair, NOTHING, needs_keys=True, is_lost=not exists(path))
     names = {name for mount in SECRETS_BY_MOUNT.values() for name in mount if "/" not in name}
     for name in sorted(names - _REWRITTEN_AT_EVERY_START):
         path = stores.home.parent / name
-        if path.is_file() and not _is_text(path):
+        if is_file(path) and not _is_text(path):
             repair = partial(_restore_secret, stores, path, f"../{name}", _is_text)
             yield Damage(path, repair, _LATER_CHANGES, needs_keys=True)
 
@@ -80,8 +81,8 @@ def check_access_mode(stores: Stores) -> Iterator[Damage]:
     """Yield the damage of the stored access mode. The repair opens the log only if it is known to have been public."""
     path = stores.home / ACCESS_FILE
     # Under Compose, a container's hard link outlives the file.
-    source = path if path.exists() else stores.home.parent / MOUNTS / "web" / ACCESS_FILE
-    if not source.exists():
+    source = path if exists(path) else stores.home.parent / MOUNTS / "web" / ACCESS_FILE
+    if not exists(source):
         return
     text = source.read_text("utf-8-sig", "replace").strip()
     if source == path and text in LABELS:
@@ -108,7 +109,7 @@ def check_settings(stores: Stores) -> Iterator[Damage]:
             "các thiết lập sau dòng nguyên vẹn cuối cùng",
             "the settings after its last complete line",
         )
-        yield Damage(path, repair, _LATER_CHANGES if copy else lost_end, is_lost=not path.exists())
+        yield Damage(path, repair, _LATER_CHANGES if copy else lost_end, is_lost=not exists(path))
 
 
 def _find_settings(backups: list[Path]) -> bytes:
@@ -135,7 +136,7 @@ def _ends_in_zeros(content: bytes) -> bool:
 
 
 def _is_text(path: Path) -> bool:
-    return path.is_file() and not _ends_in_zeros(path.read_bytes())
+    return is_file(path) and not _ends_in_zeros(path.read_bytes())
 
 
 def _as_stream(content: bytes) -> io.StringIO:

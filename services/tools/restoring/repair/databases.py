@@ -22,6 +22,7 @@ from services.tools.restoring.repair.stores import (
 from services.tools.restoring.steps.restore_files import restore_subscriptions
 from services.tools.restoring.steps.vault_restore import restore_vault
 from thidua.errors import ThiduaError
+from thidua.file_presence import exists, glob
 from thidua.language import both
 
 if TYPE_CHECKING:
@@ -82,7 +83,7 @@ def check_vault(stores: Stores) -> Iterator[Damage]:
 
 def set_database_aside(stores: Stores, path: Path) -> None:
     """Set a database aside together with its journals, which SQLite would apply to the next one."""
-    stores.set_aside(path, *path.parent.glob(f"{path.name}-*"))
+    stores.set_aside(path, *glob(path.parent, f"{path.name}-*"))
 
 
 def _find_subscriptions(backups: list[Path]) -> tuple[Path, bool] | None:
@@ -104,10 +105,10 @@ def _find_vault(backups: list[Path]) -> tuple[Path, bool] | None:
 
 def _is_damaged(path: Path, *, has_data: bool = False, pragma: str = "integrity_check") -> bool:
     """Return whether a database is corrupt, or has no tables although it is known to have had data."""
-    if not path.exists() or not path.stat().st_size:
+    if not exists(path) or not path.stat().st_size:
         return has_data or bool(read_or_empty(path.with_name(f"{path.name}-wal")))
     # Only a writer can roll back an interrupted transaction.
-    mode = "rw" if path.with_name(f"{path.name}-journal").exists() else "ro"
+    mode = "rw" if exists(path.with_name(f"{path.name}-journal")) else "ro"
     try:
         with closing(sqlite3.connect(f"{path.as_uri()}?mode={mode}", uri=True)) as connection:
             if has_data and not connection.execute("SELECT 1 FROM sqlite_master").fetchall():

@@ -13,6 +13,7 @@ from services.tools.keys.files.checkpoint_key_file import load_held_keys
 from services.tools.keys.files.log_key_trust import OutdatedKeysError, find_signing_key
 from services.tools.restoring.repair.stores import read_or_empty
 from thidua.errors import StopError, ThiduaError
+from thidua.file_presence import exists
 from thidua.language import both
 from thidua.tlog.log_keys import LOG_KEYS, is_superseded, read_log_keys, write_log_keys
 
@@ -57,5 +58,5 @@ def check_log_keys(stores: Stores) -> Iterator[Damage]:
     if in_use - {log_keys[-1]}:
         raise ReplacementUnfinishedError(stores.installation)
     listed = write_log_keys(log_keys)
-    if stores.archive.public.exists() and read_or_empty(public / LOG_KEYS) != listed:
+    if exists(stores.archive.public) and read_or_empty(public / LOG_KEYS) != listed:
         yield Damage(public / LOG_KEYS, partial(stores.replace, public / LOG_KEYS, listed))

@@ -25,6 +25,7 @@ from services.tools.restoring.repair.archive_files import (
 from services.tools.restoring.repair.databases import READ_MODELS, set_database_aside
 from services.tools.restoring.repair.redis_files import REDIS_LOSS
 from services.tools.restoring.steps.refilling import restore_archived_log
+from thidua.file_presence import exists
 from thidua.language import both
 
 if TYPE_CHECKING:
@@ -94,10 +95,10 @@ def restore_lost_archive(stores: Stores) -> None:
 
 
 def _open_read_models(stores: Stores) -> Engine | None:
-    if (stores.root / READ_MODELS).exists():
+    if exists(stores.root / READ_MODELS):
         return open_engine(sqlite_url(stores.root / READ_MODELS))
     url_file = stores.home.parent / "database_url"
-    if stores.installation.is_compose and url_file.exists():
+    if stores.installation.is_compose and exists(url_file):
         return open_engine(url_file.read_text(encoding="utf-8").strip())
     return None
 

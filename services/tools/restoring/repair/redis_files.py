@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.caretaker.health.damage import Damage
 from services.tools.restoring.repair.stores import last_bytes, read_or_empty
+from thidua.file_presence import exists, glob
 from thidua.language import both
 
 if TYPE_CHECKING:
@@ -31,16 +32,16 @@ def check_redis_files(stores: Stores) -> Iterator[Damage]:
     """Yield the damage that would stop Redis, or make it overwrite its commands."""
     # Redis 6.2 has only this file. A later version moves it into the folder.
     single = stores.root / "redis" / "appendonly.aof"
-    if single.exists():
+    if exists(single):
         yield from _check_commands(stores, single, partial(stores.set_aside, single))
     folder = stores.root / "redis" / "appendonlydir"
     manifest = folder / "appendonly.aof.manifest"
     start_empty = partial(_start_empty, stores, folder)
     files = _listed_files(manifest)
     if not files:
-        bases = list(folder.glob("appendonly.aof.*.base.*"))
-        increments = list(folder.glob("appendonly.aof.*.incr.aof"))
-        if not increments and not manifest.exists():
+        bases = glob(folder, "appendonly.aof.*.base.*")
+        increments = glob(folder, "appendonly.aof.*.incr.aof")
+        if not increments and not exists(manifest):
             return
         # An interrupted rewrite leaves more files, and only the manifest knew which of them count.
         if len(bases) != 1 or len(increments) != 1:
@@ -59,7 +60,7 @@ def check_redis_files(stores: Stores) -> Iterator[Damage]:
 def _check_commands(
     stores: Stores, path: Path, start_empty: Callable[[], None]
 ) -> Iterator[Damage]:
-    length = _length_of_whole_writes(path) if path.exists() else None
+    length = _length_of_whole_writes(path) if exists(path) else None
     if length is None:
         yield Damage(path, start_empty, REDIS_LOSS)
     # Under Compose Redis may be running, so deploy/redis/start cuts the file, by the same rule.
@@ -85,7 +86,7 @@ def _format_manifest(files: list[Path]) -> bytes:
 
 
 def _is_whole(path: Path) -> bool:
-    if not path.exists():
+    if not exists(path):
         return False
     with path.open("rb") as file:
         is_snapshot = file.read(6).startswith((b"REDIS", b"VALKEY"))

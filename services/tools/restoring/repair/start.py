@@ -14,6 +14,7 @@ from services.tools.restoring.repair.inessential import check_usage_records, fin
 from services.tools.restoring.repair.log_keys import check_log_keys
 from services.tools.restoring.repair.redis_files import check_redis_files
 from thidua.atomic_files import write_whole
+from thidua.file_presence import exists
 from thidua.language import both, concat
 from thidua.tlog.tiles import CHECKPOINT
 
@@ -52,7 +53,7 @@ def check_files(stores: Stores, report: Callable[[str], None]) -> None:
     if has_log(stores):
         checks += CONFIGURATION
         # A machine that awaits a restore has only the keys.
-        if stores.archive.public.exists():
+        if exists(stores.archive.public):
             checks += [*DATA, databases.check_vault]
     repair_or_stop(stores, checks, report)
     for warning in update_warnings(stores):
@@ -60,7 +61,7 @@ def check_files(stores: Stores, report: Callable[[str], None]) -> None:
 
 
 def has_log(stores: Stores) -> bool:
-    return (stores.home / RECORD).exists() or (stores.archive.public / CHECKPOINT).exists()
+    return exists(stores.home / RECORD) or exists(stores.archive.public / CHECKPOINT)
 
 
 def repair_or_stop(stores: Stores, checks: Iterable[Check], report: Callable[[str], None]) -> None:

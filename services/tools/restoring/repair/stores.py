@@ -24,6 +24,7 @@ from services.tools.installing.provisioning.secrets_folder import FOUNDING
 from thidua.atomic_files import replacing, sync_folders, write_whole
 from thidua.clock import WallClock
 from thidua.errors import ThiduaError
+from thidua.file_presence import exists, glob, is_file
 from thidua.tlog.key_fingerprint import read_claimed_policy
 from thidua_server.redis_log.redis_log import RedisLog
 from thidua_server.service.sentinel import is_sentinel_url
@@ -77,11 +78,11 @@ class Stores:
     @property
     def may_have_redis_data(self) -> bool:
         """Whether Redis has files here, or runs elsewhere."""
-        has_url = self.installation.is_compose and self.redis_url_file.exists()
+        has_url = self.installation.is_compose and exists(self.redis_url_file)
         if has_url and not is_bundled(self.redis_url):
             return True
         folder = self.root / "redis"
-        return any(folder.glob("appendonlydir/*")) or any(folder.glob("*.aof"))
+        return any(glob(folder, "appendonlydir/*")) or any(glob(folder, "*.aof"))
 
     @property
     def home(self) -> Path:
@@ -100,7 +101,7 @@ class Stores:
     def is_running(self) -> bool:
         """Return whether a process is writing the archive, as during ``make up`` on a running stack."""
         # Taking the lock would create its file, which under Compose would belong to root.
-        if not (self.archive.folder / "writer.lock").exists():
+        if not exists(self.archive.folder / "writer.lock"):
             return False
         try:
             with self.archive.lock_out_writers():
@@ -133,7 +134,7 @@ class Stores:
 
     def keep(self, *paths: Path) -> None:
         """Copy those of *paths* that exist into a new private folder among the damaged files."""
-        existing = [path for path in paths if path.exists()]
+        existing = [path for path in paths if exists(path)]
         if not existing:
             return
         (self.root / DAMAGED).mkdir(exist_ok=True)
@@ -152,8 +153,9 @@ class Stores:
         """Keep a copy of *paths*, and delete them."""
         self.keep(*paths)
         # On a container's read-only root, deleting fails even for a file that does not exist.
-        for path in filter(os.path.lexists, paths):
-            path.unlink()
+        for path in paths:
+            if exists(path, follow_symlinks=False):
+                path.unlink()
 
     def replace(self, path: Path, content: bytes) -> None:
         """Keep a copy of *path*, and give it new content."""
@@ -197,7 +199,7 @@ def _newest_first(folder: Path) -> list[Path]:
 
 
 def read_or_empty(path: Path) -> bytes:
-    return path.read_bytes() if path.is_file() else b""
+    return path.read_bytes() if is_file(path) else b""
 
 
 def last_bytes(path: Path, count: int) -> bytes:

@@ -91,6 +91,7 @@ from thidua.atomic_files import write_whole
 from thidua.cli.answers import note, show
 from thidua.cli.progress import progress_bar
 from thidua.clock import WallClock
+from thidua.file_presence import exists
 from thidua.language import both, concat, labelled
 from thidua.log import Names
 from thidua.ownership import copy_owner
@@ -385,7 +386,7 @@ class _RestorePlan:
         trust = self.trust
         if trust.record is not None:
             self.home.mkdir(mode=0o700, parents=True, exist_ok=True)
-            if (self.home / "keys").exists():
+            if exists(self.home / "keys"):
                 move_keys_aside(self.home)
             write_whole(self.home / RECORD, trust.record.read_bytes())
             copy_owner(self.home, self.home / RECORD)
@@ -431,7 +432,7 @@ class _RestorePlan:
             evidence, missing = complete_evidence(address, self.restoration, self.backup)
         elif self.backup is not None and target.evidence is not None:
             evidence = restore_evidence(self.backup, target.evidence)
-        elif self.backup and self.settings.evidence_folder and (self.backup / EVIDENCE).exists():
+        elif self.backup and self.settings.evidence_folder and exists(self.backup / EVIDENCE):
             # The door moves these files to the evidence bucket.
             evidence = restore_evidence(self.backup, self.settings.evidence_folder)
         if target.notifications is not None and not has_addresses(target.notifications):

@@ -13,6 +13,7 @@ from services.door.evidence.store import FileUsageRecord, store_upload
 from services.tools.restoring.steps.committed_log import read_committed_entries
 from services.tools.restoring.steps.restore_files import PUBLIC_FILE_MODE, copy_tree
 from thidua.atomic_files import write_whole
+from thidua.file_presence import glob
 from thidua.log import read_entry
 from thidua.tlog.key_fingerprint import LOG_KEY, write_log_key
 from thidua.tlog.notes import unsigned
@@ -101,9 +102,9 @@ def complete_evidence(
     with closing(store.bucket):
         missing = listed - store.complete_files()
         if backup is not None:
-            for content in (backup / EVIDENCE / "files").glob("*/*"):
+            for content in glob(backup / EVIDENCE / "files", "*/*"):
                 if content.name in missing:
-                    for record in (backup / EVIDENCE / "uses" / content.name).glob("[!.]*.json"):
+                    for record in glob(backup / EVIDENCE / "uses" / content.name, "[!.]*.json"):
                         store_upload(store, FileUsageRecord.from_json(record.read_bytes()), content)
                         missing.discard(content.name)
     return len(listed - missing), tuple(sorted(missing))

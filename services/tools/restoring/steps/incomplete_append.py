@@ -10,6 +10,7 @@ from services.caretaker.backups.redis_state import PendingEvent
 from services.caretaker.backups.verified_log import NotRestoredError, verify_for_restore
 from thidua.atomic_files import write_whole
 from thidua.deciding.log_index import judged_by, recorded_event
+from thidua.file_presence import exists
 from thidua.log import read_entry
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.key_fingerprint import LOG_KEY
@@ -76,7 +77,7 @@ def _write_archive_until(restoration: LogToRestore, end: int, public: Path) -> i
             if note.position <= last.position:
                 write_whole(public / name / f"{note.position:012d}", note.raw, folders=set())
     for name in (LOG_KEY, LOG_KEYS):
-        if (source / name).exists():
+        if exists(source / name):
             shutil.copyfile(source / name, public / name)
     write_whole(public / CHECKPOINT, last.raw)
     return last.position

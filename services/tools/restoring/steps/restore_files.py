@@ -34,6 +34,7 @@ from services.reporting.projector.temporary_rebuilds import fingerprints_at_posi
 from services.tools.keys.files.key_checks import find_genesis_folder
 from thidua.atomic_files import replacing, sync_folders
 from thidua.errors import RejectError
+from thidua.file_presence import exists, is_dir
 from thidua.language import both, concat, english
 
 if TYPE_CHECKING:
@@ -80,7 +81,7 @@ async def check_empty(place: RestoreTarget) -> None:
     async for name in place.log.client.scan_iter(match=f"{names.prefix}*", count=1000):
         raise NotEmptyError(f"Redis {name.decode()}")
     for path in (place.archive / PUBLIC, *_evidence_folders(place.evidence)):
-        if path.is_dir() and any(path.iterdir()):
+        if is_dir(path) and any(path.iterdir()):
             raise NotEmptyError(str(path))
     if place.notifications and has_addresses(place.notifications):
         raise NotEmptyError(str(place.notifications))
@@ -100,12 +101,12 @@ def restore_keys(keys: Path, home: Path) -> None:
     ]
     for path in wanted:
         destination = home / path.relative_to(source)
-        if destination.exists() and destination.read_bytes() != path.read_bytes():
+        if exists(destination) and destination.read_bytes() != path.read_bytes():
             raise NotEmptyError(str(destination))
     for path in wanted:
         destination = home / path.relative_to(source)
         destination.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        if not destination.exists():
+        if not exists(destination):
             copy_file(path, destination, PRIVATE)
     if wanted:
         chown_to_folder_owner(home)
@@ -124,8 +125,8 @@ def restore_evidence(backup: Path, folder: Path) -> int:
 def restore_subscriptions(backup: Path | None, folder: Path) -> None:
     """Restore the mail addresses and the webhooks' positions to *folder*. Without a backup there are none."""
     saved = None if backup is None else backup / SUBSCRIPTIONS
-    import_subscriptions(folder, saved.read_bytes() if saved and saved.exists() else None)
-    if folder.exists():
+    import_subscriptions(folder, saved.read_bytes() if saved and exists(saved) else None)
+    if exists(folder):
         chown_to_folder_owner(folder)
 
 
@@ -135,10 +136,10 @@ def restore_archive(restoration: LogToRestore, backup: Path | None, folder: Path
     draft = folder / f".{PUBLIC}.part"
     shutil.rmtree(draft, ignore_errors=True)
     copy_tree(restoration.files.folder, draft, PUBLIC_FILE_MODE)
-    if (folder / PUBLIC).exists():
+    if exists(folder / PUBLIC):
         (folder / PUBLIC).rmdir()
     draft.rename(folder / PUBLIC)
-    if backup is not None and (backup / RESTORES).exists():
+    if backup is not None and exists(backup / RESTORES):
         copy_file(backup / RESTORES, folder / RESTORES, PUBLIC_FILE_MODE)
     sync_folders([folder])
     chown_to_folder_owner(folder)

@@ -15,6 +15,7 @@ from services.common.installation.home_folder import POLICY_FILE, RECORD
 from services.common.installation.retired_secrets import RETIRED_FILE
 from thidua.clock import WallClock
 from thidua.errors import RejectError
+from thidua.file_presence import exists, is_dir
 from thidua.language import both, concat
 from thidua.tlog.log_keys import LOG_KEYS
 from thidua_server.redis_log.redis_log import RedisLog
@@ -58,10 +59,10 @@ def _delete_stored_data(
         finally:
             engine.dispose()
     for folder in folders:
-        if not (folder and folder.is_dir()):
+        if not (folder and is_dir(folder)):
             continue
         for path in folder.iterdir():
-            if path.is_dir():
+            if is_dir(path):
                 shutil.rmtree(path)
             elif path not in kept:
                 path.unlink()
@@ -93,6 +94,6 @@ def move_keys_aside(home: Path) -> Path:
     discarded_folder = home / DISCARDED / now
     discarded_folder.mkdir(mode=0o700, parents=True)
     for name in (KEYS, LOG_KEYS, RETIRED_FILE, RECORD, POLICY_FILE):
-        if (home / name).exists():
+        if exists(home / name):
             (home / name).rename(discarded_folder / name)
     return discarded_folder

@@ -22,6 +22,7 @@ from services.tools.restoring.steps.stored_data import (
 )
 from thidua.atomic_files import write_whole
 from thidua.errors import StopError
+from thidua.file_presence import exists
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, read_inside
@@ -67,7 +68,7 @@ def unfinished_position(archive: Path) -> int | None:
     try:
         position = int(json.loads((archive / MARK).read_bytes())["position"])
         sealed = 0
-        if (archive / PUBLIC / CHECKPOINT).exists():
+        if exists(archive / PUBLIC / CHECKPOINT):
             sealed = read_checkpoint(
                 read_inside(archive / PUBLIC, CHECKPOINT, MOST_NOTE_BYTES)
             ).size

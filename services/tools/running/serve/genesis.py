@@ -31,6 +31,7 @@ from services.tools.installing.setup.identity import (
 from services.tools.running.serve.settings import commit_point_address, read_settings
 from thidua.client.invitation_link import InvitationLink
 from thidua.errors import RejectError
+from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.settings import Settings
 
@@ -77,10 +78,10 @@ def ensure_log(
     """
     saved = read_settings(folder)
     recovery = Installation(data=str(folder.path)).recover_command()
-    if not folder.genesis_record_file.exists() and asyncio.run(existing_log_name(redis_url)):
+    if not exists(folder.genesis_record_file) and asyncio.run(existing_log_name(redis_url)):
         # The first start was killed between writing the log and writing its record.
         asyncio.run(recreate_genesis_record(folder.keys_dir, redis_url))
-    if folder.genesis_record_file.exists():
+    if exists(folder.genesis_record_file):
         record = GenesisRecord.read(folder.keys_dir)
         recorded = saved | {ORIGIN: record.origin, AUTHORITY: record.authority}
         for setting, value in (saved | dict(options)).items():

@@ -11,6 +11,7 @@ from dotenv import dotenv_values
 from services.common.installation.founding_record import GenesisRecord
 from services.reporting.engine.database import sqlite_url
 from services.tools.running.serve.data_folder import FolderError
+from thidua.file_presence import exists
 from thidua.language import both
 from thidua_server.service.bucket import BucketAddress
 
@@ -52,7 +53,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
     files = {
         name: str(folder.secrets_dir / file)
         for name, file in OPTIONAL_SECRETS.items()
-        if (folder.secrets_dir / file).exists()
+        if exists(folder.secrets_dir / file)
     }
     defaults = {name: value for name, value in DEFAULTS.items() if name not in os.environ}
     fixed = {
@@ -65,10 +66,10 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_ALERTS_DIR": str(folder.path / "alerts"),
         "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
         "THIDUA_HOME": str(folder.keys_dir),
-        "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",
+        "THIDUA_CONFIGURATION": str(folder.settings_file) if exists(folder.settings_file) else "",
         **backup_folders(folder, read_settings(folder)),
     }
-    if folder.genesis_record_file.exists():
+    if exists(folder.genesis_record_file):
         record = GenesisRecord.read(folder.keys_dir)
         fixed |= {"THIDUA_ORIGIN": record.origin, "THIDUA_ROOT_SPKI": record.root_spki}
     # NAME_FILE takes precedence over NAME: one left in the shell would lead to another deployment.
