@@ -44,6 +44,16 @@ function readInside(folder, relative, maxBytes, check) {
   }
 }
 
+// Return what `read` gives for a path, or undefined if it is absent. Unlike existsSync, this hides no other error.
+function unlessAbsent(read, path) {
+  try {
+    return read(path);
+  } catch (error) {
+    if (["ENOENT", "ENOTDIR"].includes(error.code)) return undefined;
+    throw new UnreadableError(`${path}: ${error.code ?? error.message}`);
+  }
+}
+
 function filesIn(folder) {
   const systemFile = /^(thumbs\.db|desktop\.ini|\.ds_store|\.directory|\._.*|~\$.*|~.*\.tmp|\.~lock\..*#)$/i;
   const names = readdirSync(folder).filter((name) => !systemFile.test(name));
@@ -51,17 +61,21 @@ function filesIn(folder) {
   return paths.flatMap((path) => (lstatSync(path).isDirectory() ? filesIn(path) : path));
 }
 
+// Return whether a file holds receipts. Throw if it cannot be opened, because it may hold some that contradict the log.
 async function isReceiptFile(path) {
+  // A folder may also hold a video or a pipe.
+  const stats = statSync(path);
+  if (!stats.isFile() || stats.size > MAX_FOUND_FILE_BYTES) return false;
+  const bytes = readFileSync(path);
   try {
-    // A folder may also hold a video or a pipe.
-    const stats = statSync(path);
-    if (!stats.isFile() || stats.size > MAX_FOUND_FILE_BYTES) return false;
-    await parseReceiptFiles([textFile(path)]);
+    await parseReceiptFiles([{ name: path, read: () => decodeTextFile(bytes) }]);
     return true;
   } catch {
     return false;
   }
 }
+
+const unreadableFile = (name, reason) => ({ name, read: () => Promise.reject(new UnreadableError(`${name}: ${reason}`)) });
 
 // Return the receipts in the given files and folders, and the names of the folders' other files.
 async function findReceipts(paths) {
@@ -73,11 +87,15 @@ async function findReceipts(paths) {
       continue;
     }
     const before = receipts.length;
-    for (const path of filesIn(given)) {
-      if (await isReceiptFile(path)) receipts.push(textFile(path));
-      else unusedFiles.push(path);
+    try {
+      for (const path of filesIn(given)) {
+        if (await isReceiptFile(path)) receipts.push(textFile(path));
+        else unusedFiles.push(path);
+      }
+    } catch (error) {
+      receipts.push(unreadableFile(error.path ?? given, error.code ?? error.message));
     }
-    if (receipts.length === before) receipts.push({ name: given, read: () => Promise.reject(new UnreadableError(`${given}: the folder has no file of receipts`)) });
+    if (receipts.length === before) receipts.push(unreadableFile(given, "the folder has no file of receipts"));
   }
   return { receipts, unusedFiles };
 }
@@ -117,8 +135,8 @@ function printReport({ checks, caveats, coverage, papers, omitted, disclosed, re
 async function main([folder, policyPath, ...options]) {
   const valuesOf = (option) => options.filter((_, index) => options[index - 1] === option);
   const archive = {
-    has: (path) => lstatSync(join(folder, path), { throwIfNoEntry: false }) !== undefined,
-    list: (path) => (existsSync(join(folder, path)) ? readdirSync(join(folder, path)) : []),
+    has: (path) => unlessAbsent(lstatSync, join(folder, path)) !== undefined,
+    list: (path) => unlessAbsent(readdirSync, join(folder, path)) ?? [],
     read: (path, maxBytes, check) => readInside(folder, path, maxBytes, check),
   };
   const loadPolicy = () => {

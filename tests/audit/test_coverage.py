@@ -95,6 +95,21 @@ def test_each_unusable_file_of_a_folder_is_named(operator, tmp_path, name, code)
         assert sum(office["with_receipt"] for office in document["coverage"]) == 1
 
 
+@pytest.mark.parametrize("target", ["phone.txt", "gone"], ids=["loop", "broken link"])
+def test_neither_verifier_passes_over_a_file_that_it_cannot_open(operator, tmp_path, target):
+    folder = tmp_path / "receipts"
+    folder.mkdir()
+    (folder / "sla.jws").write_text("\n".join(operator.kept))
+    (folder / "phone.txt").symlink_to(target)
+    with pytest.raises(ReceiptFileError, match=r"phone\.txt"):
+        read_receipt_files([folder])
+    policy = tmp_path / "policy.txt"
+    policy.write_text(write_policy(operator.policy))
+    command = ["node", VERIFIER, operator.seal(tmp_path / "archive"), policy, "--receipts", folder]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert (done.returncode, "phone.txt" in done.stdout) == (9, True)
+
+
 def test_a_folder_without_receipts_is_refused(tmp_path):
     (tmp_path / "notes.txt").write_text("none")
     with pytest.raises(ReceiptFileError, match=r"notes\.txt"):

@@ -3,6 +3,7 @@
 import io
 import json
 import shlex
+import shutil
 from dataclasses import replace
 
 import pytest
@@ -14,6 +15,8 @@ from services.portal.papers.layout.certificates import Printing, calibration_fil
 from services.portal.papers.layout.details import Details
 from tests.audit.commands import APP
 from tests.audit.held_papers import download, edited, with_part
+from tests.audit.reports import audit
+from tests.support.bad_disk import make_unreadable
 from thidua.audit.installed import task_with_installed_rules
 from thidua.audit.paper_files import read_papers
 from thidua.audit.review import PublisherEvidence
@@ -196,3 +199,29 @@ def test_a_paper_moved_to_another_year_is_still_compared(archive, ranking):
     body = unpacked(ranking[0].read_bytes())[BODY].replace(b"2020", b"2021")
     result = run(archive, "--json", "--paper", with_part(ranking[0], "year", BODY, body))
     assert json.loads(result.stdout)["papers"][0]["comparison"] == "different"
+
+
+@pytest.mark.parametrize("broken", ["sub", "sub/anh.png", "sub/qr.txt"])
+def test_a_folder_does_not_pass_with_something_that_could_not_be_opened(
+    archive, ranking, tmp_path, monkeypatch, broken
+):
+    held = tmp_path / "held"
+    (held / "sub").mkdir(parents=True)
+    shutil.copy(ranking[0], held)
+    Image.new("L", (9, 9)).save(held / "sub" / "anh.png")
+    (held / "sub" / "qr.txt").write_text(archive.checkpoint.text)
+    assert audit(archive, tmp_path / "out", evidence=held).exit_code == 0
+
+    make_unreadable(monkeypatch, held / broken)
+
+    code, papers = check(archive, held)
+    assert (code, papers.count(("unreadable", False))) == (9, 1)
+    assert ("continued", True) in papers
+    report = audit(archive, tmp_path / "out", evidence=held)
+    assert report.exit_code == 9
+    assert broken in report.path.read_text()
+    for option in ("--file", "--receipts"):
+        done = run(archive, option, held)
+        assert done.exit_code == 9
+        assert f"{held / broken}: " in done.stderr
+        assert "Input/output error" in done.stderr

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import re
+import stat
 from typing import TYPE_CHECKING, Final
 
 from thidua.audit.caveats import Caveat, Severity, printable
+from thidua.file_presence import is_dir, walk
 from thidua.language import both
 from thidua.os_errors import os_reason
 from thidua.signing import payload_of
@@ -27,7 +29,10 @@ def hash_files(paths: Iterable[Path]) -> dict[Path, str]:
     """Return the SHA-256 of each file, and of every file in each folder."""
     hashes: dict[Path, str] = {}
     for given in paths:
-        files = sorted(p for p in given.rglob("*") if p.is_file()) if given.is_dir() else [given]
+        try:
+            files = _list_regular_files(given) if is_dir(given) else [given]
+        except OSError as error:
+            raise GivenFileUnreadableError(str(error.filename or given), os_reason(error)) from None
         if not files:
             raise GivenFileUnreadableError(str(given), both("thư mục trống", "the folder is empty"))
         for path in files:
@@ -37,6 +42,11 @@ def hash_files(paths: Iterable[Path]) -> dict[Path, str]:
             except OSError as error:
                 raise GivenFileUnreadableError(str(path), os_reason(error)) from None
     return hashes
+
+
+def _list_regular_files(folder: Path) -> list[Path]:
+    # Unlike is_file, stat also raises for a link whose target is gone.
+    return [path for path in walk(folder) if stat.S_ISREG(path.stat().st_mode)]
 
 
 class FileReview:

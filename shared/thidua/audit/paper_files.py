@@ -6,6 +6,7 @@ import base64
 import hashlib
 import io
 import re
+import stat
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -104,6 +105,8 @@ class Paper:
     """The path, if it was given as a file that the log should cite. It then counts as a paper only if no event does."""
     is_excused: bool = False
     """Whether it is only listed as not compared, because no checkpoint can be expected of such a file."""
+    is_unopened: bool = False
+    """Whether the file or folder could not be opened, so that it may hold anything."""
 
 
 def read_papers(given: Iterable[str | Path]) -> list[Paper]:
@@ -118,26 +121,32 @@ def read_papers(given: Iterable[str | Path]) -> list[Paper]:
             papers.append(Paper("QR", fault=_NO_CODE))
             continue
         path = Path(item)
-        try:
-            if not path.is_dir():
-                papers += _read_file(path, path.name)
-                continue
-            files = [file for file in files_in(path) if is_paper_file(file)]
-        except OSError as error:
-            papers.append(Paper(printable(str(item)), fault=os_reason(error)))
+        if not path.is_dir():
+            papers += _read_file(path, path.name)
             continue
-        found = [
+        files, found = list_evidence(path)
+        found += [
             paper
-            for file in files
+            for file in filter(is_paper_file, files)
             for paper in _read_file(file, file.relative_to(path).as_posix())
             # A picture may be of anything, but a document that cannot be read may be a forgery.
-            if paper.checkpoint or file.suffix.lower() not in _PICTURE_SUFFIXES
+            if paper.checkpoint or paper.is_unopened or file.suffix.lower() not in _PICTURE_SUFFIXES
         ]
         papers += found
         if not found:
             fault = both("thư mục không có văn bản nào", "the folder has no paper")
             papers.append(Paper(printable(str(item)), fault=fault))
     return papers
+
+
+def list_evidence(folder: Path) -> tuple[list[Path], list[Paper]]:
+    """Return the files in *folder* and below it, and a paper with a fault for each folder that cannot be listed."""
+    unopened: list[Paper] = []
+
+    def add(path: Path, error: OSError) -> None:
+        unopened.append(Paper(printable(str(path), 200), fault=os_reason(error), is_unopened=True))
+
+    return files_in(folder, add), unopened
 
 
 def read_evidence_file(path: Path, name: str) -> list[Paper]:
@@ -147,7 +156,7 @@ def read_evidence_file(path: Path, name: str) -> list[Paper]:
     is_certificate = first.content is not None and first.content.is_certificate
     # A picture may be of anything, but a document that cannot be read may be a forgery.
     is_picture = path.suffix.lower() in _PICTURE_SUFFIXES
-    if first.checkpoint is None and (is_certificate or is_picture):
+    if first.checkpoint is None and not first.is_unopened and (is_certificate or is_picture):
         return [replace(first, is_excused=True)]
     return papers
 
@@ -158,15 +167,15 @@ def _is_copy(path: Path) -> bool:
 
 
 def is_paper_file(path: Path) -> bool:
-    """Return whether a file among others is meant as a paper, even if its checkpoint is damaged."""
-    if not path.is_file():
-        return False
-    if path.suffix.lower() in _OFFICE_SUFFIXES or _is_copy(path):
-        return True
+    """Return whether a file among others is meant as a paper, even if its checkpoint is damaged, or may be one."""
     try:
+        if not stat.S_ISREG(path.stat().st_mode):
+            return False
+        if path.suffix.lower() in _OFFICE_SUFFIXES or _is_copy(path):
+            return True
         return bool(re.match(rb"\s*[!-~]+[./][!-~]+\s+[0-9]+\s", as_utf8(_read_start(path))[:256]))
     except OSError:
-        return False
+        return True
 
 
 def find_papers_among_attachments(paths: Iterable[Path]) -> list[Paper]:
@@ -199,7 +208,7 @@ def _read_start(path: Path) -> bytes:
 def _read_file(path: Path, name: str) -> list[Paper]:
     papers = _read_checkpoints(path, name)
     advice = _ADVICE_BY_SUFFIX.get(path.suffix.lower())
-    if advice and papers[0].fault and path.is_file():
+    if advice and papers[0].fault and not papers[0].is_unopened:
         return [replace(papers[0], fault=advice)]
     return papers
 
@@ -211,9 +220,10 @@ def _read_checkpoints(path: Path, name: str) -> list[Paper]:
         if raw.startswith(b"PK"):
             return [_read_office_file(name, unpacked(raw))]
     except FileNotFoundError as error:
-        return [Paper(printable(str(path), 200), fault=concat(os_reason(error), "; ", _NO_CODE))]
+        fault = concat(os_reason(error), "; ", _NO_CODE)
+        return [Paper(printable(str(path), 200), fault=fault, is_unopened=True)]
     except OSError as error:
-        return [Paper(name, fault=os_reason(error))]
+        return [Paper(name, fault=os_reason(error), is_unopened=True)]
     except WorkbookError as error:
         if error.fault.code is SheetCode.FILE_TOO_LARGE:
             return [

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from itertools import count
@@ -11,7 +10,13 @@ from typing import TYPE_CHECKING, Final
 
 from thidua.audit.download import CopyNotContinuedError
 from thidua.audit.installed import task_with_installed_rules
-from thidua.audit.paper_files import is_paper_file, parse_codes, read_evidence_file, read_papers
+from thidua.audit.paper_files import (
+    is_paper_file,
+    list_evidence,
+    parse_codes,
+    read_evidence_file,
+    read_papers,
+)
 from thidua.audit.printable_report import REBUILT_FOLDER, Scope, render_report
 from thidua.audit.review import PublisherEvidence
 from thidua.audit.verdict import format_answer
@@ -25,9 +30,10 @@ from thidua.cli.archive_source import (
     verdict_exit_code,
 )
 from thidua.cli.progress import progress_bar
-from thidua.client.receipt_files import files_in, read_receipt_files
+from thidua.client.receipt_files import read_receipt_files
 from thidua.clock import LOCAL, WallClock
 from thidua.errors import RejectError
+from thidua.file_presence import exists, may_exist
 from thidua.language import Language, both, concat, in_language, message_of
 from thidua.tlog.faults import ArchiveFaultError, GivenFileUnreadableError
 from thidua.tlog.key_fingerprint import parse_key_fingerprint
@@ -91,7 +97,7 @@ def audit_log(
     has_earlier_copy = False
     if is_url(str(source)):
         copy = folder / _ARCHIVE_FOLDER
-        has_earlier_copy = (copy / CHECKPOINT).exists()
+        has_earlier_copy = may_exist(copy / CHECKPOINT)
     now = WallClock().now().astimezone(LOCAL)
     scope = Scope(str(source), fingerprint, now, str(copy), has_earlier_copy)
     try:
@@ -136,14 +142,16 @@ def _read_evidence(given: str | Path | Iterable[str | Path], into: Path) -> Publ
         path = Path(item)
         if parse_codes(str(item)):
             papers += read_papers([item])
-        elif not os.path.exists(path):  # noqa: PTH110 - Path.exists raises for a text that cannot be a name
+        elif not path.exists():
             fault = both(
                 "không phải tệp, thư mục hay nội dung mã QR",
                 "is no file, folder or text of a QR code",
             )
             raise GivenFileUnreadableError(str(item), fault)
         elif path.is_dir():
-            for file in _files_of_evidence(path, into):
+            files, unopened = _list_evidence_folder(path, into)
+            papers += unopened
+            for file in files:
                 if is_paper_file(file):
                     papers += read_evidence_file(file, file.relative_to(path).as_posix())
                 else:
@@ -155,11 +163,12 @@ def _read_evidence(given: str | Path | Iterable[str | Path], into: Path) -> Publ
     return PublisherEvidence(read_receipt_files(named, found=found), papers=papers)
 
 
-def _files_of_evidence(folder: Path, into: Path) -> list[Path]:
+def _list_evidence_folder(folder: Path, into: Path) -> tuple[list[Path], list[Paper]]:
     if into.resolve().is_relative_to(folder.resolve()):
         raise _ReportAmongEvidenceError(into)
-    if files := files_in(folder):
-        return files
+    files, unopened = list_evidence(folder)
+    if files or unopened:
+        return files, unopened
     raise GivenFileUnreadableError(str(folder), both("thư mục trống", "the folder is empty"))
 
 
@@ -187,6 +196,6 @@ def _save_rebuilt_papers(folder: Path, verified: Verified) -> None:
 def _save_report(folder: Path, scope: Scope, page: str) -> Path:
     """Write the report under a new name, because an earlier one may have been filed."""
     paths = (folder / f"bao-cao-{scope.made:%Y-%m-%d}-{number}.html" for number in count(1))
-    path = next(path for path in paths if not path.exists())
+    path = next(path for path in paths if not exists(path))
     path.write_text(page, encoding="utf-8", errors="replace")
     return path

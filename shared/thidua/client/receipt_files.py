@@ -7,10 +7,12 @@ an arrival receipt, a receipt for a log entry (:mod:`thidua.client.receipts`) or
 
 from __future__ import annotations
 
+import errno
 import json
 import re
+import stat
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+from typing import TYPE_CHECKING, Annotated, Final, NamedTuple, NoReturn
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, ValidationError
 
@@ -18,6 +20,7 @@ from thidua.client.receipts import RECEIPT_TYP, SignedReceipt, parse_receipt
 from thidua.clock import parse_ms
 from thidua.contracts.envelope import EventHash
 from thidua.errors import MalformedError, RejectError
+from thidua.file_presence import walk
 from thidua.given_files import LARGE_FILE, read_file
 from thidua.language import both, concat
 from thidua.os_errors import os_reason
@@ -27,7 +30,7 @@ from thidua.signing.base64url import decode_base64url
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
     from pathlib import Path
 
     from thidua.signing import ParsedJws, SigningKey
@@ -92,6 +95,15 @@ class ReceiptFileError(RejectError):
         self.fault = fault
 
 
+class _UnopenedError(ReceiptFileError):
+    """A file or folder cannot be opened, so it may hold receipts that contradict the log."""
+
+    remedy = both(
+        "Kiểm tra đường dẫn, quyền truy cập và ổ đĩa, rồi chạy lại lệnh.",
+        "Check the path, the permissions and the disk, and run the command again.",
+    )
+
+
 @dataclass(slots=True)
 class KeptReceipts:
     """The content of receipts files. ``events`` is keyed by event hash. No signature has been verified."""
@@ -128,7 +140,7 @@ def read_receipt_files(paths: Iterable[Path], *, found: Iterable[Path] = ()) -> 
 
     Raise :class:`ReceiptFileError` for a named file that is unreadable, empty or malformed, and for a folder
     without receipts. Such a file in a folder, or among those that the caller has *found* in one, is listed in
-    the result's ``unused`` instead.
+    the result's ``unused`` instead, unless it cannot be opened.
     """
     kept = KeptReceipts()
     lines = _read_found_files(found, kept.unused)
@@ -142,14 +154,22 @@ def read_receipt_files(paths: Iterable[Path], *, found: Iterable[Path] = ()) -> 
     return kept
 
 
-def files_in(folder: Path) -> list[Path]:
-    """Return everything but folders, system files and lock files in *folder* and below it, in order."""
-    found = (path for path in folder.rglob("*") if path.is_symlink() or not path.is_dir())
-    return sorted(path for path in found if not _SYSTEM_FILE.fullmatch(path.name))
+def files_in(folder: Path, on_error: Callable[[Path, OSError], None]) -> list[Path]:
+    """
+    Return everything but folders, system files and lock files in *folder* and below it, in order.
+
+    Each folder that cannot be listed is passed to *on_error*.
+    """
+    found = walk(folder, on_error=on_error)
+    return [path for path in found if not _SYSTEM_FILE.fullmatch(path.name)]
+
+
+def _refuse_unopened(path: Path, error: OSError) -> NoReturn:
+    raise _UnopenedError(path, os_reason(error)) from None
 
 
 def _read_folder(folder: Path, unused: dict[Path, str]) -> list[bytes]:
-    files = files_in(folder)
+    files = files_in(folder, _refuse_unopened)
     lines = _read_found_files(files, unused)
     if not lines:
         fault = both("thư mục không có tệp biên nhận nào", "the folder has no file of receipts")
@@ -161,12 +181,16 @@ def _read_folder(folder: Path, unused: dict[Path, str]) -> list[bytes]:
 def _read_found_files(paths: Iterable[Path], unused: dict[Path, str]) -> list[bytes]:
     lines: list[bytes] = []
     for path in paths:
-        # Reading a pipe would wait for ever.
-        if not path.is_file():
-            unused[path] = both("không phải tệp thường", "no plain file")
-            continue
         try:
-            lines += _read_lines(path)
+            # Reading a pipe would wait for ever.
+            if stat.S_ISREG(path.stat().st_mode):
+                lines += _read_lines(path)
+            else:
+                unused[path] = both("không phải tệp thường", "no plain file")
+        except OSError as error:
+            _refuse_unopened(path, error)
+        except _UnopenedError:
+            raise
         except ReceiptFileError as error:
             unused[path] = error.fault
     return lines
@@ -177,7 +201,9 @@ def _read_lines(path: Path) -> list[bytes]:
     try:
         lines = [line.strip() for line in as_utf8(read_file(path, LARGE_FILE)).splitlines()]
     except OSError as error:
-        raise ReceiptFileError(path, os_reason(error)) from None
+        if error.errno == errno.EFBIG:
+            raise ReceiptFileError(path, os_reason(error)) from None
+        _refuse_unopened(path, error)
     if not any(lines):
         raise ReceiptFileError(path, both("tệp trống", "the file is empty"))
     trial = KeptReceipts()
