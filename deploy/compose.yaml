@@ -734,7 +734,7 @@ services:
   prometheus:
     <<: *guarded
     profiles: [monitoring]
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.13.4}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.13.7}
     user: "65534:65534"
     command:
       - --config.file=/etc/thidua/prometheus.yml
