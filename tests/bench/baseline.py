@@ -58,6 +58,17 @@ activations = [
 print(json.dumps([[(e.service, e.subject, e.jws.decode(), e.rx_ms) for e in part] for part in (load, activations)]))
 """
 """A script for the baseline's own code. Later releases open the data of earlier ones, but not the reverse."""
+_ORJSON: Final = """
+import json
+
+OPT_SORT_KEYS = None
+JSONEncodeError = TypeError
+_ENCODER = json.JSONEncoder(ensure_ascii=False, check_circular=False, sort_keys=True, separators=(",", ":"))
+
+def dumps(value, option):
+    return _ENCODER.encode(value).encode()
+"""
+"""The one call of ``orjson`` in releases up to 0.14.0, with the same bytes. Debian 12 has no wheel of that library."""
 
 
 def start_interpreter(_name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
@@ -110,6 +121,7 @@ class Baseline:
         subprocess.run(["tar", "-x"], cwd=folder, input=source.stdout, check=True)
         for package in (folder, folder / "shared"):
             _write_metadata(package)
+        (folder / "orjson.py").write_text(_ORJSON, encoding="utf-8")
 
     def spawn(self, name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
         """Start a Python command that imports the baseline's packages instead of the installed ones."""

@@ -10,7 +10,6 @@ from __future__ import annotations
 import json
 from typing import Any, Final, NamedTuple
 
-import orjson
 from pydantic_core import from_json
 from sqlalchemy import BigInteger, Boolean, Column, Integer, MetaData, Table, Text
 from sqlalchemy.types import TypeDecorator
@@ -28,6 +27,11 @@ Examples are log positions, event hashes, and a service's ``seq`` and event ids,
 APPEND_ONLY: Final = "appended"
 """The ``Table.info`` key that marks append-only tables, whose rows are never read during projection."""
 
+# Built once, because json.dumps with options builds an encoder for each value. pydantic's serialiser cannot sort keys.
+_ENCODER: Final = json.JSONEncoder(
+    ensure_ascii=False, check_circular=False, sort_keys=True, separators=(",", ":")
+)
+
 
 def canonical_json(value: Any) -> str:
     """
@@ -36,11 +40,7 @@ def canonical_json(value: Any) -> str:
     Published fingerprints depend on this format. Read models contain no floats, because JSON libraries format
     them differently.
     """
-    try:
-        return orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
-    except orjson.JSONEncodeError:
-        # orjson rejects integers beyond 64 bits, integer keys and named tuples.
-        return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
+    return _ENCODER.encode(value)
 
 
 class JsonText(TypeDecorator[Any]):

@@ -22,7 +22,6 @@ COMPILED_FOR_WINDOWS = {
     "lxml",
     "markupsafe",
     "multidict",
-    "orjson",
     "pillow",
     "propcache",
     "protobuf",
