@@ -69,7 +69,7 @@ help:
 	@echo "make judge-version    open the next judge version, unless one is open"
 	@echo "make papers           write the example year's Word and Excel documents into papers/"
 	@echo "make wheels           build both packages into dist/"
-	@echo "make lock             regenerate requirements/*.lock from requirements/*.in"
+	@echo "make lock             regenerate requirements/*.lock from requirements/*.in; fails if a supported Linux lacks a wheel"
 	@echo "make clean            remove the environment and tool caches"
 
 $(STAMP): $(LOCK) requirements/make.lock pyproject.toml shared/pyproject.toml
@@ -78,8 +78,8 @@ $(STAMP): $(LOCK) requirements/make.lock pyproject.toml shared/pyproject.toml
 	@echo "Chuẩn bị môi trường Python trong $(VENV), lần đầu mất vài phút / creating the Python environment; the first run takes a few minutes" >&2
 	@# An earlier release may have made the environment with an older Python.
 	@{ $(BIN)/python $(IS_SUPPORTED) && $(BIN)/python -m pip --version; } >/dev/null 2>&1 || $(PYTHON) -m venv --clear $(VENV) 1>&2
-	@$(BIN)/python -m pip install -qq --disable-pip-version-check --require-hashes -r requirements/make.lock 1>&2
-	@$(BIN)/uv pip install --quiet --python $(BIN)/python --require-hashes -r $(LOCK) 1>&2
+	@$(BIN)/python -m pip install -qq --disable-pip-version-check --only-binary :all: --require-hashes -r requirements/make.lock 1>&2
+	@$(BIN)/uv pip install --quiet --python $(BIN)/python --only-binary :all: --require-hashes -r $(LOCK) 1>&2
 	@$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps --no-build-isolation --compile-bytecode -e shared -e . 1>&2
 	@touch $@
 
@@ -222,11 +222,21 @@ wheels: $(STAMP)
 	done
 	@ls dist/*.whl
 
+# Ubuntu 22.04 has the oldest glibc of the supported systems, so a wheel that fits it also fits Debian 12 and all later ones.
+PLATFORMS := x86_64-manylinux_2_35 aarch64-manylinux_2_35
+REQUIREMENTS := requirements
+# The locks are replaced only if all pass, because the next make would fail to install a lock that lacks a wheel.
 lock: $(STAMP)
-	@for name in run dev make; do \
+	@new=$$(mktemp -d) && trap 'rm -r "$$new"' EXIT && cp $(REQUIREMENTS)/*.lock "$$new" && \
+	for name in run dev make; do \
 	  $(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --python-version 3.15 $(ARGS) \
-	    requirements/$$name.in -o requirements/$$name.lock || exit 1; \
-	done
+	    $(REQUIREMENTS)/$$name.in -o "$$new/$$name.lock" || exit 1; \
+	  for platform in $(PLATFORMS); do \
+	    $(BIN)/uv pip install --quiet --dry-run --only-binary :all: --python $(BIN)/python --python-platform $$platform \
+	      --target "$$new/empty" --require-hashes -r "$$new/$$name.lock" || { \
+	      echo "$$name.lock cannot be installed from wheels on $$platform; no lock was changed" >&2; exit 1; }; \
+	  done; \
+	done && cp "$$new"/*.lock $(REQUIREMENTS)
 
 .PHONY: engine
 engine:
