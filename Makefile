@@ -21,9 +21,9 @@ export PYTHONDONTWRITEBYTECODE :=
 BROWSER := (page or desk)
 SYSTEM := (system or postgres or redis or ballots or foreign)
 IN_PROCESS := not $(SYSTEM) and not $(BROWSER) and not long
-# A marker whose tests the slow, system and browser suites leave out. Only the command line can set it, as .ci/run does.
-WITHOUT :=
-SELECTED := $(if $(WITHOUT),and not $(WITHOUT))
+# The only tenth, 0 to 9, of the extended tests that the slow, system and browser suites run. Only the command line can set it, as .ci/run does.
+TENTH :=
+SELECTED := $(if $(TENTH),and (not extended or tenth(number=$(TENTH))))
 # make test needs only Python. The system and browser suites insist on these programs.
 MISSING := $(foreach program,node openssl,$(if $(shell command -v $(program)),,$(program)))
 EVERYDAY := ((everyday and not redis) or $(IN_PROCESS)) $(foreach program,$(MISSING),and not everyday(needs='$(program)'))

@@ -8,9 +8,10 @@ import pytest
 
 from tests.support.paths import ROOT
 
-PROGRAMS = (".ci/install", ".ci/demo", ".venv/bin/python", "bin/make", "bin/docker")
+PROGRAMS = (".ci/install", ".ci/demo", ".venv/bin/python", "bin/make", "bin/docker", "bin/git")
 STAND_IN = """#!/bin/sh
 echo "${0##*/}" "$@" >> calls
+[ "${0##*/} $*" != "git rev-parse HEAD" ] || echo "$COMMIT"
 [ "${0##*/} $1" != "$FAILING" ]
 """
 ALWAYS = {"make check", "demo", "make test-deploy ARGS=--short"}
@@ -18,7 +19,7 @@ SUITES = ("test-all", "test-system", "test-browser")
 EVERYTHING = {
     *ALWAYS,
     "make test-failover ARGS=--short",
-    *(f"make {suite} WITHOUT=" for suite in SUITES),
+    *(f"make {suite} TENTH=" for suite in SUITES),
 }
 
 
@@ -32,9 +33,10 @@ def run(tmp_path):
     script = shutil.copy(ROOT / ".ci/run", tmp_path / ".ci")
     calls = tmp_path / "calls"
 
-    def run(*arguments, failing=""):
+    def run(*arguments, failing="", commit="0" * 40):
         calls.write_text("")
-        environment = {"PATH": f"{tmp_path}/bin:{os.environ['PATH']}", "FAILING": failing}
+        path = f"{tmp_path}/bin:{os.environ['PATH']}"
+        environment = {"PATH": path, "FAILING": failing, "COMMIT": commit}
         status = subprocess.run([script, *arguments], env=environment, check=False).returncode
         lines = calls.read_text().splitlines()
         return status, {line for line in lines if line.startswith(("make", "demo"))}
@@ -42,13 +44,17 @@ def run(tmp_path):
     return run
 
 
-def test_the_selection_leaves_out_only_failover_and_the_extended_tests(run):
-    assert run() == (0, ALWAYS | {f"make {suite} WITHOUT=extended" for suite in SUITES})
+@pytest.mark.parametrize(("start", "tenth"), [("00000000", 0), ("00000089", 7), ("ffffffff", 5)])
+def test_the_selection_has_no_failover_and_the_commits_tenth(run, capfd, start, tenth):
+    commit = start.ljust(40, "e")
+
+    assert run(commit=commit) == (0, ALWAYS | {f"make {suite} TENTH={tenth}" for suite in SUITES})
+    assert f"Commit {commit} takes tenth {tenth} " in capfd.readouterr().out
 
 
 def test_all_runs_everything_or_the_named_parts(run):
     assert run("--all") == (0, EVERYTHING)
-    assert run("--all", "demo", "system") == (0, {"demo", "make test-system WITHOUT="})
+    assert run("--all", "demo", "system") == (0, {"demo", "make test-system TENTH="})
 
 
 @pytest.mark.parametrize("target", ["check", "test-failover", "test-deploy", *SUITES])
