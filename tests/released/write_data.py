@@ -314,7 +314,9 @@ def keys(folder: Path, target: Path) -> None:
         options = ("--kid", "LCA/1", "--origin", "sandbox/keys", "--alg", alg.value)
         listed[path.name] = json.loads(run(commands, "keygen", str(path), *options))
     modules = {name: browser.script(name) for name in browser.FILES}
-    with Script(Path(__file__).parents[1] / "shared/browser/answering.mjs", modules) as script:
+    with Script(
+        Path(__file__).parents[1] / "shared/server/browser/answering.mjs", modules
+    ) as script:
         made = script.ask("make", passphrase=PASSPHRASE)
     (folder / "desk.pem").write_text(made["pem"], encoding="utf-8")
     listed["desk.pem"] = {"alg": "ES256", "spki": made["spki"], "passphrase": PASSPHRASE}
