@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 import pytest
 
@@ -30,6 +30,7 @@ class Counting(Authenticity):
 
     taken = 0
 
+    @override
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
         self.taken += 1
         return super().take(entry, signatures=signatures)

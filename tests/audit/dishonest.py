@@ -7,7 +7,7 @@ import json
 from base64 import urlsafe_b64decode
 from datetime import datetime
 from functools import cache
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, override
 
 from services.archive.store import Archive
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
@@ -91,6 +91,7 @@ class HonestYear(PureDoor):
             self.scenario, self, founding.root, founding.root_kid, keys=folder / "keys"
         ).play()
 
+    @override
     def send(self, jws: str, *, arrival: datetime) -> Any:
         self.sent.append(Sent(jws, arrival, len(self.raw)))
         return super().send(jws, arrival=arrival)
@@ -229,6 +230,7 @@ class Operator(PureDoor):
         kid, key = self.door_key()
         self.kept += [jws, sign_receipt(claims, key, kid)]
 
+    @override
     def _append(self, raw: Sequence[bytes]) -> None:
         """Append entries. The judges take those of a later release as refused, which only continues the chain."""
         for data in raw:
@@ -249,6 +251,7 @@ class Operator(PureDoor):
             super()._append([readable])
             self.raw[-1] = data.replace(f'"by":"{entry.by}"'.encode(), f'"by":"{by}"'.encode(), 1)
 
+    @override
     def _wake(self, service: str, subject: str, rx_ms: int) -> bool:
         rx_ms = max(rx_ms, self.earliest_arrival(service))
         return service not in self.stopped and super()._wake(service, subject, rx_ms)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 import httpx
 import pytest
@@ -39,6 +39,7 @@ class Site(httpx.BaseTransport):
     instead: dict[str, bytes | None] = field(default_factory=dict)
     asked: list[str] = field(default_factory=list)
 
+    @override
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         path = request.url.path.removeprefix("/archive/")
         self.asked.append(path)

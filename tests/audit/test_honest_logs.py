@@ -5,6 +5,7 @@ Every command that reads a log works on every honest one, and its export adds up
 """
 
 from pathlib import Path
+from typing import override
 
 import pytest
 
@@ -26,6 +27,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 
 class UncheckedYear(Year):
+    @override
     def check(self, *checks):
         """Leave the other readers to their own tests."""
 

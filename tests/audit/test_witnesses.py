@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import threading
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 import httpx
 import pytest
@@ -114,6 +114,7 @@ async def test_a_witness_with_a_mistyped_address_or_an_endless_answer_holds_up_n
     provinces, tmp_path, monkeypatch, address
 ):
     class Endless(httpx.AsyncBaseTransport):
+        @override
         async def handle_async_request(self, request):
             await asyncio.Event().wait()
 

@@ -11,7 +11,7 @@ import os
 import subprocess
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol, override
 from uuid import UUID
 
 import psycopg
@@ -116,10 +116,12 @@ class Store(Protocol):
 class SentInSQLite(SQLiteApplicationRecorder):
     """An SQLite recorder that updates the read model in the events' transaction."""
 
+    @override
     def construct_create_table_statements(self) -> list[str]:
         """Return the statements that create the event tables and the read model."""
         return [*super().construct_create_table_statements(), _TABLE]
 
+    @override
     def _insert_events(
         self, c: Any, stored_events: Sequence[StoredEvent], *, rows: Sequence[Any] = (), **_: Any
     ) -> Sequence[int] | None:
@@ -134,6 +136,7 @@ class SentInPostgres(PostgresApplicationRecorder):
         super().__init__(*given, **named)
         self.sql_create_statements.append(SQL(_TABLE).format())
 
+    @override
     def _insert_events(
         self, curs: Any, stored_events: Sequence[StoredEvent], *, rows: Sequence[Any] = (), **_: Any
     ) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import shutil
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, override
 
 from services.archive.store import SealedLog
 from services.reporting.engine.database import open_engine
@@ -110,10 +110,12 @@ class _ProvinceDoor(PureDoor):
 
     _subject = ""
 
+    @override
     def send(self, jws: str, *, arrival: datetime) -> Reply:
         self._subject = read_envelope(parse_jws(jws).payload).subject
         return super().send(jws, arrival=arrival)
 
+    @override
     def _subjects(self) -> list[str]:
         return [self._subject] if "/" in self._subject else []
 

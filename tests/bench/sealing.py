@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, override
 
 from services.archive.store import Archive
 from tests.bench.load import ORIGIN
@@ -25,10 +25,12 @@ BATCH: Final = 1000
 class Unchecked(Authenticity):
     """A checker that accepts every entry, to measure only the Merkle tree and the disk."""
 
+    @override
     def read_ahead(self, entries: Sequence[tuple[int, bytes]]) -> Iterator[Entry]:
         """Parse the entries without opening their events."""
         return (read_entry(position, raw) for position, raw in entries)
 
+    @override
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
         """Accept the entry without checks."""
         self.position = entry.position
@@ -38,6 +40,7 @@ class Unchecked(Authenticity):
 class Unsigned(Authenticity):
     """A checker that verifies everything except signatures."""
 
+    @override
     def take(self, entry: Entry, *, signatures: bool = True) -> Opened | None:
         """Check the entry, skipping its signature."""
         return super().take(entry, signatures=False)

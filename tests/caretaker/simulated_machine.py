@@ -5,6 +5,7 @@ Its backups have a real Merkle tree, but no entries that could be verified.
 """
 
 import shutil
+from typing import override
 
 from services.caretaker.backups.history import History
 from services.caretaker.backups.marker import (
@@ -44,6 +45,7 @@ class SimulatedMachine(Machine):
         self.archive = root / "archive"
         self.record()
 
+    @override
     def start(self, **settings):
         super().start(**settings)
         self.scheduler.live_log = self
@@ -64,6 +66,7 @@ class SimulatedMachine(Machine):
         writer.write()
         del self.arrivals[position:]
 
+    @override
     async def tasks_after(self, **time):
         self.let_pass(**time)
         self.runs = []

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from http import HTTPStatus
 from pathlib import Path
+from typing import override
 
 from thidua.cli.witness import witness_server
 from thidua.signing import Algorithm, SigningKey
@@ -20,6 +21,7 @@ class WitnessOfTwoKeys(Witness):
 
     other = NoteSigner(NAME, SigningKey.generate(Algorithm.EDDSA), COSIGNATURE)
 
+    @override
     def add_checkpoint(self, request: bytes, *, now: int) -> Answer:
         """Return the normal response, with the other key's signature line placed first."""
         answer = super().add_checkpoint(request, now=now)

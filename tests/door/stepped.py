@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from contextlib import asynccontextmanager
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, override
 
 from services.archive.store import Archive
 from services.ballots.domain import JUDGE as BALLOTS
@@ -48,6 +48,7 @@ class _LogWithClock(RedisLog):
 
     now_ms = 0
 
+    @override
     async def admit(self, items: Sequence[Admission], *, sandbox: bool, **options: Any) -> Any:
         if not sandbox:
             items = [await self._stamped(item) for item in items]

@@ -10,7 +10,7 @@ from abc import ABC, abstractmethod
 from contextlib import suppress
 from itertools import count, cycle
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, override
 
 from redis import RedisError
 
@@ -112,6 +112,7 @@ class _ObservedDoor(DoorClient):
         self.arrival_receipts: set[str] = set()
         self._publisher = publisher
 
+    @override
     def request(self, *arguments: Any, **options: Any) -> Reply:
         reply, now = super().request(*arguments, **options), time.monotonic()
         self.arrival_receipts.update(reply.document.get("arrival_receipts", ()))
@@ -133,14 +134,17 @@ class OutboxPublisher(ContinuousPublisher):
         outbox = Outbox(folder / self.key.kid.replace("/", "-"))
         self._client = PublisherClient(outbox, self.key, self._doors[0], wait=WAIT_SECONDS)
 
+    @override
     def receipts(self) -> list[str]:
         # A failover may lose a pending event, whose arrival receipt then differs from the log.
         pending = {token for door in self._doors for token in door.arrival_receipts}
         return [line for line in self._client.outbox.evidence() if line not in pending]
 
+    @override
     def _queue(self, event: Event) -> int:
         return self._client.queue(*event, check=False, again=True).n
 
+    @override
     def _send(self, host: int) -> dict[int, int]:
         self._client.door = self._doors[host]
         flushed = self._client.flush()
@@ -159,12 +163,14 @@ class StreamPublisher(ContinuousPublisher):
         self._signed: dict[str, str] = {}
         self._primary = 0
 
+    @override
     def _queue(self, event: Event) -> str:
         jws = self.key.sign(*event)
         self.key.entered(event[0], jws)
         self._signed[event_hash := parse_jws(jws).hash] = jws
         return event_hash
 
+    @override
     def _send(self, host: int) -> dict[str, int]:
         try:
             return self._send_to(self._servers[self._primary])

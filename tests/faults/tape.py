@@ -8,7 +8,7 @@ import threading
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, override
 
 from services.tools.demo.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.demo.sandbox import Sandbox, plan_sandbox_log
@@ -81,6 +81,7 @@ class RecordingDoor(DoorClient):
         super().__init__(url)
         self.said: list[TapeEvent] = []
 
+    @override
     def send(self, jws: str, *, wait: int = 10, arrival: datetime | None = None) -> Reply:
         reply = super().send(jws, wait=wait, arrival=arrival)
         if reply.in_log:
@@ -95,8 +96,9 @@ class TurningDoor(DoorClient):
         super().__init__(urls[0])
         self._doors = itertools.cycle([DoorClient(url) for url in urls])
 
-    def _request(self, *arguments: Any, **options: Any) -> Reply:
-        return next(self._doors)._request(*arguments, **options)
+    @override
+    def request(self, *arguments: Any, **options: Any) -> Reply:
+        return next(self._doors).request(*arguments, **options)
 
 
 def outcome(reply: Reply) -> str:

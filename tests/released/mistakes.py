@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, override
 
 from services.tools.demo.player import ScenarioPlayer
 from services.tools.demo.rehearsal import PureDoor
@@ -40,6 +40,7 @@ class MistakenPlayer(ScenarioPlayer):
     door: Any
     seen: set[tuple[str, str]]
 
+    @override
     def _publish_line(self, line: Line) -> Reply:
         for mistake in self._mistakes(line):
             publisher = self._publishers.get(mistake.publisher)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 from services.archive.store import Archive
 from thidua.audit.authentic import Authenticity
@@ -21,6 +21,7 @@ ORIGIN = "sandbox/test/p0"
 class AcceptAllAuthenticity(Authenticity):
     """An authenticity checker that accepts every entry, because test entries have dummy signatures."""
 
+    @override
     def take(self, entry: Entry, *, signatures: bool = True) -> None:
         """Accept the entry without checks."""
         self.position = entry.position

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import random
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, override
 
 import pytest
 
@@ -33,6 +33,7 @@ class Asked(Cluster):
         self.looks, self.held = random.Random(often), 0
         super().__init__(chance, often)
 
+    @override
     def publish(self, source: str, data: EventData) -> Refused | None:
         is_looked_at = self.looks.random() < LOOKED_AT or isinstance(data, CrossCheckPlanned)
         found = self.offered(source, data) if is_looked_at else None

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import override
+
 import pytest
 
 from thidua.errors import (
@@ -46,6 +48,7 @@ def test_every_error_belongs_to_one_remedy_and_names_its_condition(
 
 def test_an_error_that_a_program_wrote_says_its_own_remedy() -> None:
     class FullError(RetryError):
+        @override
         def diagnostics(self) -> str:
             return "Empty the tray."
 

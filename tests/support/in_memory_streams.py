@@ -1,6 +1,7 @@
 """What FastStream's ``TestRedisBroker`` lacks to drive a service: the ids and fields of real stream entries, and a log."""
 
 from dataclasses import dataclass
+from typing import override
 
 from faststream import BaseMiddleware
 from faststream.redis import RedisBroker
@@ -22,6 +23,7 @@ class AsStreamEntry(BaseMiddleware):
     The header ``id`` becomes its id. The body becomes the field that the header ``field`` names, and ``rx`` is copied.
     """
 
+    @override
     async def on_receive(self):
         [published] = self.msg["data"]
         body, headers = BinaryMessageFormatV1.parse(published[b"__data__"])

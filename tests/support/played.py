@@ -7,6 +7,7 @@ Each line is signed and judged once per run: a scenario that begins like an earl
 import os
 from dataclasses import dataclass, replace
 from itertools import takewhile
+from typing import override
 
 from services.tools.demo.format import read_scenario
 from services.tools.demo.player import ScenarioPlayer
@@ -21,6 +22,7 @@ class ResumedDoor(PureDoor):
         self._recorded = recorded
         super().__init__(founding)
 
+    @override
     def _append(self, raws):
         super()._append(raws if self.raw else self._recorded)
 

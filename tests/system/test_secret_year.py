@@ -15,7 +15,7 @@ from contextlib import closing
 from dataclasses import replace
 from itertools import groupby
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, override
 
 import httpx
 import pytest
@@ -74,6 +74,7 @@ class Recorded:
 class RemoteUser(Person):
     """A user whose commands run as processes, without the system's environment."""
 
+    @override
     def run(self, *words: str, keyboard: str = "") -> CommandResult:
         environment = {name: text for name, text in os.environ.items() if "THIDUA_" not in name}
         result = subprocess.run(

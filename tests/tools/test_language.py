@@ -3,6 +3,7 @@
 import io
 import pickle
 from types import SimpleNamespace
+from typing import override
 
 import pytest
 
@@ -146,6 +147,7 @@ def test_a_command_prints_one_language_of_an_error_and_the_whole_of_a_subclasss_
         def __str__(self):
             return "own / text"
 
+        @override
         def diagnostics(self):
             return "own / advice"
 

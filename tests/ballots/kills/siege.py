@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, override
 
 from services.archive.store import SealedLog
 from services.common.installation.home_folder import CHECKPOINT_KEY, load_or_create_key
@@ -100,6 +100,7 @@ class Steady(Person):
 
     house: RealHouse
 
+    @override
     def run(self, *words: str, keyboard: str = "") -> CommandResult:
         self.house.calm()
         result = super().run(*words, keyboard=keyboard)
@@ -124,6 +125,7 @@ class Mortal(Steady):
     mortal: tuple[str, ...] = SECRETLY
     deaths: int = 0
 
+    @override
     def run(self, *words: str, keyboard: str = "") -> CommandResult:
         if words[0] == "trustee" and words[1] in self.mortal and SPARED not in words:
             self._die(words)
@@ -152,6 +154,7 @@ class Siege(VotingEnvironment):
 
     house: RealHouse
 
+    @override
     def make_keys(self) -> None:
         """Run all rounds of key generation; a trustee killed after publishing just waits for the others."""
         self.publish_event("SOA", "election-drafted", self.draft)
@@ -171,6 +174,7 @@ class Siege(VotingEnvironment):
         done(self.people["BNV"].send(event))
         self.house.calm()
 
+    @override
     def close(self) -> None:
         assert self.closes is not None
         self.pass_to(self.closes)

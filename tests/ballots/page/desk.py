@@ -6,7 +6,7 @@ import json
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, override
 
 from services.ballots.page.setup import (
     CREDENTIAL_DIGITS,
@@ -103,6 +103,7 @@ class Desk(Served):
         """Submit a signed event to the fake door and return its response."""
         return self._chains.take(token)
 
+    @override
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
         """Serve the page's routes and the two door routes that the page uses."""
         self.requests.append(f"{scope['method']} {scope['path']}?{scope['query_string'].decode()}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import hashlib
 from pathlib import Path
+from typing import override
 
 import pytest
 
@@ -30,6 +31,7 @@ class FullStore(FolderStore):
 
     full = True
 
+    @override
     def put(self, sha256: str, source: Path) -> None:
         """Write when there is room."""
         if self.full:

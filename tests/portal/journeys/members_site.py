@@ -2,6 +2,7 @@
 
 from datetime import timedelta
 from email.utils import parsedate_to_datetime
+from typing import override
 
 import httpx
 
@@ -42,6 +43,7 @@ class Site(OpenDesk):
         self.door._settle(to_ms(real_now()))
         self._archive_and_project()
 
+    @override
     async def app(self, scope, receive, send):
         await self._voting.get(scope["path"], super().app)(scope, receive, send)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field, replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, override
 
 import pytest
 from playwright.sync_api import expect
@@ -76,6 +76,7 @@ class PlayedDesk(OpenDesk):
             one.page.goto("about:blank")
         super().__exit__(kind, error, trace)
 
+    @override
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
         """Serve the voting page's routes in addition to the others."""
         await self._voting.get(scope["path"], super().app)(scope, receive, send)
@@ -114,6 +115,7 @@ class PlayedDesk(OpenDesk):
         status, document = self._judged(signer.sign(data.TYPE, subject, fields, time=at))
         assert status == HTTPStatus.OK, document
 
+    @override
     def comes(self, moment: datetime) -> None:
         """Advance the sandbox's clock to *moment*."""
         self.decides(ClockAdvanced(to=moment), self.authority, moment)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from functools import cache
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, override
 
 import httpx
 from fastapi import FastAPI
@@ -148,6 +148,7 @@ class OpenDesk(Served):
             branding=Branding(mail_from=self.mail_from),
         )
 
+    @override
     def leave(self) -> None:
         self._site.state.leave()
 
@@ -161,6 +162,7 @@ class OpenDesk(Served):
         root, source = self.founding.root, f"/authorities/{AUTHORITY}"
         open_key(page, root.verifying_key.spki, root, self.founding.root_kid, source)
 
+    @override
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
         """Serve the door's routes, and pass all other requests to the site."""
         path = scope["path"]

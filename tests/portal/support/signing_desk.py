@@ -1,5 +1,7 @@
 """An in-process site that gives signed receipts."""
 
+from typing import override
+
 from tests.portal.support.open_desk import OpenDesk
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, sign_receipt
 from thidua.log.entry import read_entry
@@ -11,6 +13,7 @@ class SigningDesk(OpenDesk):
 
     kept = ()
 
+    @override
     def _judged(self, jws):
         status, answer = super()._judged(jws)
         entry = read_entry(answer["position"], self.door.raw[answer["position"] - 1])

@@ -7,7 +7,7 @@ from decimal import Decimal
 from math import ceil
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import NamedTuple
+from typing import NamedTuple, override
 
 from pydantic import ValidationError
 
@@ -50,12 +50,14 @@ class _RecordedYear(Year):
         self.start = self.now
         self.steps = []
 
+    @override
     def send(self, signer, word, fields, cycle=CYCLE, **attributes):
         answer = super().send(signer, word, fields, cycle, **attributes)
         if answer == "recorded":
             self.steps.append(Step(self.now, cycle, signer, word, self.as_text(fields), attributes))
         return answer
 
+    @override
     def check(self, *checks):
         """Only the events are wanted."""
 

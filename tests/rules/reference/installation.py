@@ -8,7 +8,7 @@ from copy import copy
 from datetime import date
 from fractions import Fraction
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, override
 
 from services.reporting.engine.database import (
     create_bookkeeping_tables,
@@ -171,6 +171,7 @@ class _Snapshot(ReadSnapshot):
         super().__init__(*_database())
         self._stores = rows._stores
 
+    @override
     def table(self, table):
         """Write *table* to the database for a query in SQL."""
         store = self._stores[table.name]
@@ -180,6 +181,7 @@ class _Snapshot(ReadSnapshot):
         store.pending = written
         return store.table
 
+    @override
     def _fetch(self, table, equals):
         written = self._stores[table.name].pending
         return [

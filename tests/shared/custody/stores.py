@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 import keyring
 from keyring.backend import KeyringBackend
@@ -22,12 +22,15 @@ class MemoryStore(KeyringBackend):
         super().__init__()
         self.kept: dict[tuple[str, str], str] = {}
 
+    @override
     def get_password(self, service: str, username: str) -> str | None:
         return self.kept.get((service, username))
 
+    @override
     def set_password(self, service: str, username: str, password: str) -> None:
         self.kept[service, username] = password
 
+    @override
     def delete_password(self, service: str, username: str) -> None:
         del self.kept[service, username]
 
@@ -41,6 +44,7 @@ class PlainStore(MemoryStore):
 class LockedStore(MemoryStore):
     """A key store that is locked."""
 
+    @override
     def get_password(self, service: str, username: str) -> str | None:
         raise KeyringLocked(f"{service} {username}")
 
@@ -48,6 +52,7 @@ class LockedStore(MemoryStore):
 class ForgetfulStore(MemoryStore):
     """A key store that silently discards its entries."""
 
+    @override
     def set_password(self, service: str, username: str, password: str) -> None:
         """Do nothing."""
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any
+from typing import Any, override
 
 from thidua.client.door_client import (
     DoorBusyError,
@@ -70,6 +70,7 @@ class PretendDoor(DoorClient):
         self.calls = 0
         self.latest_checkpoint = None
 
+    @override
     def send_all(self, tokens: Any, *, wait: int = 10) -> list[Reply]:
         fault = self._inject_fault()
         if fault == "later":
@@ -82,12 +83,14 @@ class PretendDoor(DoorClient):
             raise DoorUnreachableError(self.url, "reset")
         return replies
 
+    @override
     def rehearse(self, jws):
         self._inject_fault()
         if json.loads(parse_jws(jws, TRIAL_TYP).payload)["id"] in self.wrong:
             return Reply(422, {**problem(self.refusal), "outcome": "refused"})
         return Reply(200, {"outcome": "recorded", "hash": parse_jws(jws, TRIAL_TYP).hash})
 
+    @override
     def head(self, kid: str, service: str) -> ChainHead:
         fault = self._inject_fault()
         if fault == "lost":
@@ -95,6 +98,7 @@ class PretendDoor(DoorClient):
         chain = self.chains.get((kid, service), [])
         return ChainHead(len(chain), chain[-1]) if chain else ChainHead()
 
+    @override
     def receipt(self, event_hash: str) -> Reply:
         fault = self._inject_fault()
         if fault == "lost":
@@ -103,6 +107,7 @@ class PretendDoor(DoorClient):
             404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash})
         )
 
+    @override
     def checkpoint(self) -> Any:
         return self.latest_checkpoint
 
@@ -219,6 +224,7 @@ class KilledStore(OutboxStore):
     is_whole = True
 
     @contextmanager
+    @override
     def changing(self) -> Iterator[sqlite3.Connection]:
         with super().changing() as tables:
             yield tables

@@ -6,6 +6,7 @@ import re
 from datetime import date
 from decimal import Decimal
 from http.server import BaseHTTPRequestHandler
+from typing import override
 
 import httpx
 import pytest
@@ -43,6 +44,7 @@ class Site(FakeSite):
         super().__init__()
         self.desk, self.files, self.down, self.lag = desk, set(), set(), 0
 
+    @override
     def handle_request(self, request):
         path = request.url.path
         if any(path.startswith(one) for one in self.down):
@@ -55,6 +57,7 @@ class Site(FakeSite):
             return httpx.Response(200 if path[-64:] in self.files else 404)
         return super().handle_request(request)
 
+    @override
     def _feed_page(self, query):
         if self.lag:
             self.lag -= 1

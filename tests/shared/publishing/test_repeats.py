@@ -3,6 +3,7 @@
 import json
 from datetime import date, timedelta
 from random import Random
+from typing import override
 
 import pytest
 import time_machine
@@ -137,6 +138,7 @@ class JudgedSite(FakeSite):
         self.reports[self._position + 1] = event
         return None
 
+    @override
     def _append(self, token):
         signed = parse_jws(token)
         if signed.hash not in self._receipts:
@@ -152,6 +154,7 @@ class JudgedSite(FakeSite):
         self._position += 1
         return self._position
 
+    @override
     def lose_after(self, position):
         super().lose_after(position)
         self.reports = {at: event for at, event in self.reports.items() if at <= position}

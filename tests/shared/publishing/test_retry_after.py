@@ -1,5 +1,7 @@
 """``Retry-After`` in both of its forms."""
 
+from typing import override
+
 import httpx
 import pytest
 
@@ -17,6 +19,7 @@ from thidua.client.feed import Feed, FeedUnavailableError
 )
 def test_a_requested_delay_counts_from_the_servers_own_date(value, seconds):
     class Busy(httpx.BaseTransport):
+        @override
         def handle_request(self, _request):
             return httpx.Response(
                 503, headers={"retry-after": value, "date": "Tue, 15 Dec 2026 08:00:00 GMT"}

@@ -5,6 +5,7 @@ import subprocess
 import sys
 from datetime import timedelta
 from types import SimpleNamespace
+from typing import override
 
 import httpx
 import pytest
@@ -22,6 +23,7 @@ class WatchedDoor(PretendDoor):
         self.down = set(down)
         self.stalled_seconds = 0
 
+    @override
     def send_all(self, tokens, *, wait=10):
         replies = super().send_all(tokens)
         if replies[0].is_pending:

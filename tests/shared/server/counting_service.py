@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, override
 
 from tests.support.memory_log import MemoryLog
 from thidua.client.door_client import Publisher
@@ -114,6 +114,7 @@ class Interrupted(MemoryLog):
 
     before: list[Callable[[], None]] = field(default_factory=list)
 
+    @override
     async def append(self, request: AppendRequest) -> AppendAnswer:
         while self.before:
             self.before.pop()()

@@ -3,6 +3,7 @@
 import gc
 import warnings
 from contextlib import asynccontextmanager
+from typing import override
 
 import pytest
 from faststream.redis import RedisBroker, StreamSub, TestRedisBroker
@@ -45,6 +46,7 @@ class WatchedReader(OrderedReader):
 
     returned_to = None
 
+    @override
     def rewind(self):
         super().rewind()
         self.returned_to = self.subscriber.last_id
@@ -169,6 +171,7 @@ async def test_a_followers_subclass_is_asked_to_rewind_under_the_test_broker():
     rewound = []
 
     class Counting(Follower):
+        @override
         def rewind(self):
             rewound.append(self.stream)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from contextlib import asynccontextmanager
 from itertools import count
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 from tests.support.memory_log import MemoryLog
 from tests.support.waiting import until
@@ -21,6 +21,7 @@ class Counting(MemoryLog):
 
     writes = 0
 
+    @override
     async def follow(self, follower: str, position: int) -> None:
         self.writes += 1
         await super().follow(follower, position)

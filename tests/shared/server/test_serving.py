@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 import pytest
 from redis.exceptions import ConnectionError as RedisConnectionError
@@ -27,6 +27,7 @@ ORIGIN = "sandbox/test"
 class LosingReplies(MemoryLog):
     """A log that writes and then does not answer."""
 
+    @override
     async def append(self, request: AppendRequest) -> AppendAnswer:
         await super().append(request)
         raise RedisConnectionError("reset")

@@ -6,7 +6,7 @@ import socket
 import subprocess
 import sys
 import threading
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, override
 
 import pytest
 from hypothesis import given, settings
@@ -228,6 +228,7 @@ def test_a_collector_that_never_answers_holds_up_nobody(monkeypatch: pytest.Monk
 class Away(MemoryLog):
     """A log that does not say where traces go on."""
 
+    @override
     async def traces(self, positions: object) -> dict[int, str]:
         raise ResponseError("NOPERM")
 

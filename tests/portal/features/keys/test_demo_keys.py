@@ -2,6 +2,7 @@
 
 import re
 from pathlib import Path
+from typing import override
 
 import httpx
 import pytest
@@ -18,6 +19,7 @@ from tests.tools.running.serve.running import NAME, Served
 class DemoDesk(OpenDesk):
     is_played = True
 
+    @override
     async def app(self, scope, receive, send):
         site = with_demo_keys(self.keys, [AUTHORITY, "LCA"], lambda: self.is_played, super().app)
         await site(scope, receive, send)

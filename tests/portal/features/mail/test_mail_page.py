@@ -1,5 +1,7 @@
 """Mail in a browser: the page of addresses, the reminder button and the links in a mail."""
 
+from typing import override
+
 import pytest
 from playwright.sync_api import expect
 
@@ -27,6 +29,7 @@ class DeskWithMail(OpenDesk):
         )
         self.notifications = create_app(self.settings)
 
+    @override
     async def app(self, scope, receive, send):
         is_ours = process_for_path(scope["path"]) == "notifications"
         await (self.notifications if is_ours else super().app)(scope, receive, send)

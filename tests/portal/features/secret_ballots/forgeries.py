@@ -5,6 +5,7 @@ import re
 from dataclasses import replace
 from functools import cache
 from random import Random
+from typing import override
 
 from services.tools.demo.voters import Voters
 from tests.ballots.secret_ballots.phieu_kin import NAME, UUID, draft
@@ -45,6 +46,7 @@ class DishonestSite(Ceremony):
         head = unsigned(self.founding.origin, len(self.shown), root)
         return head.signed(self._archive.signer.line(head.text)).note.encode()
 
+    @override
     async def app(self, scope, receive, send):
         path = scope["path"]
         if path == "/empty":
@@ -60,6 +62,7 @@ class DishonestSite(Ceremony):
             return
         await respond(send, 200, "application/octet-stream", body)
 
+    @override
     def _judged(self, jws):
         if self.shown is None:
             return super()._judged(jws)

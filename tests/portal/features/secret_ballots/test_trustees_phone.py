@@ -1,6 +1,7 @@
 """A trustee's phone drops requests, suspends tabs, turns its screen off and loses its storage."""
 
 import re
+from typing import override
 
 import pytest
 from playwright.sync_api import expect
@@ -66,6 +67,7 @@ class Site(DishonestSite):
     downloads = 0
     """How often the log was read from its start."""
 
+    @override
     async def app(self, scope, receive, send):
         if scope["path"] == FIRST_BUNDLE:
             self.downloads += 1

@@ -1,5 +1,7 @@
 """With its defaults untouched, a form records only what is owed, typed or confirmed."""
 
+from typing import override
+
 import pytest
 
 from tests.rules.troubled.offered.defaults import HurriedUser
@@ -19,6 +21,7 @@ class WatchedYear(OfferedYear):
         self.user = HurriedUser(self)
         self._kinds = set()
 
+    @override
     def _take(self, action):
         super()._take(action)
         is_verdict = action.word in {"dossier-appraised", "council-voted", "award-decided"}

@@ -7,6 +7,7 @@ A party takes each required offer on a day that it draws near the deadline, and 
 import json
 from collections import Counter, deque
 from datetime import datetime, timedelta
+from typing import override
 
 from pydantic import ValidationError
 
@@ -51,6 +52,7 @@ class OfferedYear(Year):
         self._recent = deque(maxlen=3)
         self.offers = Offers(self)
 
+    @override
     def send(self, *arguments, **attributes):
         answer = super().send(*arguments, **attributes)
         self.offers = Offers(self, self.offers)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import threading
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final, Self
+from typing import TYPE_CHECKING, Any, Final, Self, override
 
 import uvicorn
 from cryptography.hazmat.primitives.serialization import (
@@ -48,6 +48,7 @@ class Served:
         served = self
 
         class Server(uvicorn.Server):
+            @override
             async def shutdown(self, sockets=None):
                 served.leave()
                 await super().shutdown(sockets)
@@ -176,6 +177,7 @@ class Door(Served):
         """The URL of the blank page."""
         return f"http://{LOOPBACK}:{self.port}/"
 
+    @override
     async def app(self, scope: Any, receive: Any, send: Any) -> None:
         """Serve the blank page, a file, or a door route."""
         path = scope["path"]

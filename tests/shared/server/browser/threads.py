@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, override
 
 from services.tools.demo.sandbox import Sandbox, sandbox
 
@@ -22,6 +22,7 @@ def in_thread(function, *arguments):
 
 
 class _ThreadedSandbox(Sandbox):
+    @override
     def entries(self):
         return in_thread(super().entries)
 
