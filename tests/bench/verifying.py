@@ -22,15 +22,13 @@ _FIGURES = """
 import json, sys
 from pathlib import Path
 from services.archive.store import SealedLog
-from {package}.fingerprint import projection_versions
-from {package}.temporary_rebuilds import fingerprints_at_position
+from services.reporting.projector.fingerprint import projection_versions
+from services.reporting.projector.temporary_rebuilds import fingerprints_at_position
 
 entries = list(SealedLog(Path(sys.argv[1])).tile_folder().entries())
 prints = fingerprints_at_position(lambda after, most: entries[after : after + most], len(entries))
 print(json.dumps([prints, dict(projection_versions())]))
 """
-_PACKAGES = {"0.13.0": "services.reporting", "now": "services.reporting.projector"}
-"""The package that computes the figures in each version."""
 
 
 def _comparable(output):
@@ -63,8 +61,7 @@ def measure_verify(report, folder, kept, clusters, runs):
     for version, variables in versions.items():
         environment = os.environ | variables
         # A release cannot check the figures of a later release's read models, so each publishes its own.
-        script = _FIGURES.format(package=_PACKAGES[version])
-        figures = subprocess.check_output([*_PYTHON, "-c", script, source], env=environment)
+        figures = subprocess.check_output([*_PYTHON, "-c", _FIGURES, source], env=environment)
         published = PublishedPrints(origin, len(entries), *json.loads(figures))
         archive, _ = sealed(origin, root, folder / version, entries, published)
         command = [*_PYTHON, *THIDUA[1:], "verify", str(archive.folder)]

@@ -46,6 +46,7 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
+    # Its faults remove Docker's volumes, in which only a log from before 0.14.0 has its data.
     "recoveries": partial(prove_recoveries, release="c138cd2b"),
     "lost-checkout": prove_lost_checkout,
     "moved-data": partial(prove_moved_data, release="c138cd2b"),
@@ -58,7 +59,8 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "plain-compose": prove_plain_compose,
     "second-checkout": prove_second_checkout,
     "not-root": prove_not_root,
-    "upgrade": partial(prove_upgrade, release="c138cd2b"),
+    "upgrade": partial(prove_upgrade, release="690d2c71"),
+    "upgrade-from-0.13": partial(prove_upgrade, release="c138cd2b"),
     "upgrade-from-0.12": partial(prove_upgrade, release="f96114f7"),
     "upgrade-from-0.11": partial(prove_upgrade, release="e3d00996"),
     "upgrade-from-0.10": partial(prove_upgrade, release="2a5b6284"),

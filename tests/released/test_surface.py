@@ -13,12 +13,8 @@ from tests.released.surface import surface
 
 pytestmark = pytest.mark.slow
 
-ACCEPTED = (
-    # Without a chosen mode, a process used to serve everybody. The changelog has the upgrade step.
-    ": THIDUA_ACCESS was = public, is = members",
-    # A redirect that no manual, paper or mail names.
-    "/ban-lam-viec/giua-nam: gone",
-)
+ACCEPTED = ()
+"""The ends of the messages about intended breaks. The changelog has an upgrade step for each."""
 
 
 def test_the_promised_interfaces_of_the_last_release_are_still_supported():
