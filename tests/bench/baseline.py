@@ -102,6 +102,14 @@ def _write_metadata(package: Path) -> None:
         entry_points.write(file)
 
 
+def _replace_orjson(folder: Path) -> None:
+    """Give the replacement another name, because FastStream calls more of any module that is named ``orjson``."""
+    (folder / "former_orjson.py").write_text(_ORJSON, encoding="utf-8")
+    for path in (folder / "services" / "reporting").rglob("*.py"):
+        source = path.read_bytes()
+        path.write_bytes(source.replace(b"import orjson\n", b"import former_orjson as orjson\n"))
+
+
 class Baseline:
     """The source of a *release*, extracted into *folder*. It runs with this interpreter and its libraries."""
 
@@ -121,7 +129,7 @@ class Baseline:
         subprocess.run(["tar", "-x"], cwd=folder, input=source.stdout, check=True)
         for package in (folder, folder / "shared"):
             _write_metadata(package)
-        (folder / "orjson.py").write_text(_ORJSON, encoding="utf-8")
+        _replace_orjson(folder)
 
     def spawn(self, name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
         """Start a Python command that imports the baseline's packages instead of the installed ones."""
