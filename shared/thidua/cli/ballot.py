@@ -39,7 +39,7 @@ from thidua.cli.custody import (
     read_log,
 )
 from thidua.cli.help import command_help
-from thidua.cli.keys import write_new
+from thidua.cli.private_files import write_new
 from thidua.cli.terminal import localised
 from thidua.client.outbox import State
 from thidua.contracts import event_of

@@ -38,7 +38,7 @@ from thidua.cli.custody import (
     read_log,
 )
 from thidua.cli.help import command_help
-from thidua.cli.keys import write_new
+from thidua.cli.private_files import write_new
 from thidua.cli.receipts import token_in
 from thidua.client.receipts import check_receipt, door_key, parse_receipt
 from thidua.contracts import secret_ballots as s

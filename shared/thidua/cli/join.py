@@ -19,6 +19,7 @@ import typer
 
 from thidua.cli.answers import AsJson, Exit, identity, note, note_delivery, show
 from thidua.cli.help import command_help
+from thidua.cli.private_files import write_new
 from thidua.cli.terminal import ask_secret
 from thidua.client.access import sign_session
 from thidua.client.door_client import DoorClient, Publisher
@@ -293,7 +294,6 @@ def _covers(membership: dict[str, Any], cycle: dict[str, Any]) -> bool:
 
 
 def _write_if_absent(path: Path, content: bytes) -> None:
-    from thidua.cli.keys import write_new  # noqa: PLC0415 - that module registers this command
 
     if not path.exists():
         write_new(path, content)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -33,12 +32,12 @@ from thidua.cli.invite import invite
 from thidua.cli.join import join
 from thidua.cli.key_leaks import leaked
 from thidua.cli.key_registering import register
+from thidua.cli.private_files import write_new
 from thidua.client.identity import change_settings, of_form, read_key
 from thidua.client.outbox import State
 from thidua.contracts import SERVICES
 from thidua.contracts.units import KeyRotated
 from thidua.language import both, concat
-from thidua.operating_system import open_private
 from thidua.ownership import copy_owner
 from thidua.signing import Algorithm, SigningKey, possession_proof
 
@@ -58,22 +57,6 @@ app = typer.Typer(
 def write_key(path: Path, key: SigningKey) -> None:
     """Write a private key to a new owner-only file; exit with code 2 if the file exists or cannot be written."""
     write_new(path, key.to_pem())
-
-
-def write_new(path: Path, content: bytes) -> None:
-    """Create a file that only its owner can read; exit with code 2 if it exists or cannot be written."""
-    try:
-        descriptor = open_private(path, new=True)
-    except FileExistsError:
-        note(both(f"{path} đã có, không ghi đè", f"{path} exists and is not overwritten"))
-        raise typer.Exit(Exit.USAGE) from None
-    except OSError as error:
-        note(concat(both(f"không ghi được {path}", f"cannot write {path}"), f": {error.strerror}"))
-        raise typer.Exit(Exit.USAGE) from None
-    with os.fdopen(descriptor, "wb") as file:
-        file.write(content)
-        file.flush()
-        os.fsync(file.fileno())
 
 
 app.command("invite")(invite)

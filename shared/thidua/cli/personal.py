@@ -19,7 +19,7 @@ from pydantic import ValidationError
 
 from thidua.cli.answers import KeyFile, Kid, LostLettersError, Origin, identity
 from thidua.cli.help import command_help
-from thidua.cli.keys import write_new
+from thidua.cli.private_files import write_new
 from thidua.client.personal_data import (
     REF_BYTES,
     SALT_BYTES,
